@@ -4,8 +4,6 @@ import { INSIDE, runInside } from '@muster/test-cluster';
 import { Command, InvalidArgumentError } from 'commander';
 import type { BrokersOptions } from './brokers/brokers.js';
 import { HARMS } from './brokers/harms.js';
-import { addConsumerBenchmarks } from './consumers/commands.js';
-import { HARM_KEYS } from './coordinators/harms.js';
 import { CASE_KEYS } from './detection/plan.js';
 import type { CostOptions } from './gateway/cost.js';
 import type { GroupOptions } from './gateway/group.js';
@@ -14,9 +12,7 @@ import { addHeadlineBenchmark } from './headline/commands.js';
 import type { LeasesOptions } from './leases/leases.js';
 import { addOtherProgramBenchmarks } from './other-programs/commands.js';
 import { type BenchReport, toTable } from './report.js';
-import type { RestOptions } from './rest.js';
 import type { ScaleOptions } from './scale/scale.js';
-import { addEmbeddedBenchmarks } from './embedded/commands.js';
 import { addOverloadBenchmark } from './overload/commands.js';
 import { addPagingBenchmarks } from './paging/commands.js';
 import { addShopBenchmarks } from './shop/commands.js';
@@ -65,37 +61,6 @@ const program = new Command('bench')
 addHeadlineBenchmark(program, someOf);
 
 program
-  .command('start')
-  .description('npm start until every member is HEALTHY, and the memory of the whole cluster')
-  .option('--runs <n>', 'fresh starts', count, 5)
-  .option('--json', 'machine-readable')
-  .action(async (options: { runs: number; json?: boolean }) =>
-    print(await (await import('./start.js')).start(options), options.json),
-  );
-
-program
-  .command('rest')
-  .description('CPU time and wake-ups of a local cluster that nobody uses; a minimal program beside')
-  .option('--seconds <n>', 'how long to measure', count, 30)
-  .option('--settle <n>', 'seconds to wait first', countOrNone, 120)
-  .option('--threads', 'also show the threads of each process', false)
-  .option('--no-logs', 'without the sample logs that producers generate')
-  .option('--release <commit>', 'a past release to run beside, such as bef4165')
-  .option('--json', 'machine-readable')
-  .action(async (options: RestOptions & { json?: boolean }) =>
-    print(await (await import('./rest.js')).rest(options), options.json),
-  );
-
-program
-  .command('server')
-  .description('memory of `muster server` at rest')
-  .option('--settle <n>', 'seconds to wait first', countOrNone, 300)
-  .option('--json', 'machine-readable')
-  .action(async (options: { settle: number; json?: boolean }) =>
-    print(await (await import('./server.js')).server(options), options.json),
-  );
-
-program
   .command('pipeline')
   .description(
     'log records through real Kafka into PostgreSQL, the consumer killed with -9 meanwhile; counts must match',
@@ -140,15 +105,6 @@ program
   .option('--json', 'machine-readable')
   .action(async (options: { rounds: number; rate: number; json?: boolean }) =>
     print(await (await import('./storage/kills.js')).kills(options), options.json),
-  );
-
-program
-  .command('cli')
-  .description('commands of muster from start to exit, as packaged; Node with an empty program beside')
-  .option('--runs <n>', 'of each command', count, 20)
-  .option('--json', 'machine-readable')
-  .action(async (options: { runs: number; json?: boolean }) =>
-    print(await (await import('./cli.js')).cli(options), options.json),
   );
 
 addOtherProgramBenchmarks(program, count, print);
@@ -227,26 +183,6 @@ program
     else process.exitCode = code;
   });
 
-program
-  .command('coordinators')
-  .description(
-    `three coordinators harmed while clients give orders and read; answers are checked for linearizability: ${HARM_KEYS.join(', ')}`,
-  )
-  .option('--trials <n>', 'of each harm', count, 5)
-  .option('--only <harms>', 'some of them, with commas between', someOf(HARM_KEYS), [])
-  .option('--json', 'machine-readable')
-  .action(async (options: { trials: number; only: readonly string[]; json?: boolean }) => {
-    const code = process.env[INSIDE] === undefined ? await runInside(process.env) : null;
-    if (code === null)
-      print(
-        await (
-          await import('./coordinators/coordinators.js')
-        ).coordinators({ ...options, isApart: process.env[INSIDE] !== undefined }),
-        options.json,
-      );
-    else process.exitCode = code;
-  });
-
 const BROKER_HARMS = HARMS.map(({ key }) => key);
 program
   .command('brokers')
@@ -262,42 +198,9 @@ program
     process.exitCode = code;
   });
 
-addConsumerBenchmarks(program, count, print);
-addEmbeddedBenchmarks(program, count, print);
 addShopBenchmarks(program, count, print);
 addPagingBenchmarks(program, count, print);
 addOverloadBenchmark(program, count, print);
-
-program
-  .command('detector')
-  .description('the failure detector alone: beats per CPU second and bytes per node, a plain one beside it')
-  .option('--nodes <n,n>', 'sizes, with commas between', counts, [1000, 10_000, 100_000])
-  .option('--beats <n>', 'of each size', count, 5_000_000)
-  .option('--json', 'machine-readable')
-  .action(async (options: { nodes: readonly number[]; beats: number; json?: boolean }) =>
-    print(await (await import('./detector.js')).detector(options), options.json),
-  );
-
-program
-  .command('notifications')
-  .description(
-    'how soon and how often people are notified: crashes, lost zones, a rollout, and leaders that are killed',
-  )
-  .option('--trials <n>', 'crashes', count, 10)
-  .option('--kills <n>', 'leaders to kill', count, 50)
-  .option('--json', 'machine-readable')
-  .action(async (options: { trials: number; kills: number; json?: boolean }) =>
-    print(await (await import('./notifications.js')).notifications(options), options.json),
-  );
-
-program
-  .command('trends')
-  .description("a gateway's trends after an hour: memory, and the time of each round of readings")
-  .option('--members <n,n>', 'sizes of the cluster', counts, [1000, 10_000])
-  .option('--json', 'machine-readable')
-  .action(async (options: { members: readonly number[]; json?: boolean }) =>
-    print(await (await import('./trends.js')).trends(options), options.json),
-  );
 
 program
   .command('heartbeats')
@@ -312,53 +215,6 @@ program
   );
 
 program
-  .command('kafka-clients')
-  .description('CPU cost of publishing and reading: our bus on kafkajs, and @platformatic/kafka, installed for the run')
-  .option('--runs <n>', 'of each client', count, 3)
-  .option('--json', 'machine-readable')
-  .action(async (options: { runs: number; json?: boolean }) =>
-    print(await (await import('./kafka-clients/kafka-clients.js')).kafkaClients(options), options.json),
-  );
-
-program
-  .command('commit')
-  .description(
-    'writes a second and the time of one, committed by three processes with a sync each; etcd and the disk alone beside',
-  )
-  .option('--writes <n>', 'of each case', count, 20_000)
-  .option('--json', 'machine-readable')
-  .action(async (options: { writes: number; json?: boolean }) =>
-    print(await (await import('./consensus/commit.js')).commit(options), options.json),
-  );
-
-program
-  .command('failover')
-  .description(
-    'a leader killed, handing over, or with a disk that stands still, until the next committed write; etcd beside',
-  )
-  .option('--trials <n>', 'of each case', count, 100)
-  .option('--etcd-trials <n>', 'of etcd', count, 30)
-  .option('--json', 'machine-readable')
-  .action(async (options: { trials: number; etcdTrials: number; json?: boolean }) =>
-    print(await (await import('./consensus/failover.js')).failover(options), options.json),
-  );
-
-for (const { name, what, perSecond, seconds } of [
-  { name: 'killed', what: 'killed with -9', perSecond: 1000, seconds: 20 },
-  { name: 'frozen', what: 'stopped for 15 s', perSecond: 500, seconds: 24 },
-] as const)
-  program
-    .command(`gateway-${name}`)
-    .description(`requests through the gateway while a backend is ${what}; HAProxy and nginx beside`)
-    .option('--rate <n>', 'requests a second', count, perSecond)
-    .option('--seconds <n>', 'how long to load', count, seconds)
-    .option('--together', 'all at the same time, which is fair on a busy machine; each gets the whole rate', false)
-    .option('--json', 'machine-readable')
-    .action(async ({ rate, json, ...options }: { rate: number; seconds: number; together: boolean; json?: boolean }) =>
-      print(await (await import('./gateway/harmed.js'))[name]({ perSecond: rate, ...options }), json),
-    );
-
-program
   .command('gray')
   .description('one instance lives and serves badly; HAProxy and nginx beside')
   .option('--seconds <n>', 'duration of each fault (default: 30, or 15 at low rates)', count)
@@ -366,25 +222,6 @@ program
   .option('--json', 'machine-readable')
   .action(async ({ json, ...options }: { json: boolean; seconds?: number; only: string }) =>
     print(await (await import('./gateway/gray.js')).gray(options), json),
-  );
-
-program
-  .command('streams')
-  .description('memory of a gateway with open event streams, and the wait of other requests meanwhile')
-  .option('--streams <n>', 'needs twice as many open files', count, 10_000)
-  .option('--json', 'machine-readable')
-  .action(async (options: { streams: number; json?: boolean }) =>
-    print(await (await import('./gateway/open-streams.js')).openStreams(options.streams), options.json),
-  );
-
-program
-  .command('gateway-stream')
-  .description('a body of many gigabytes through the gateway, and its memory meanwhile; HAProxy and nginx beside')
-  .option('--gigabytes <n>', 'size of the body', count, 10)
-  .option('--no-peers', 'our gateway alone')
-  .option('--json', 'machine-readable')
-  .action(async (options: { gigabytes: number; peers: boolean; json?: boolean }) =>
-    print(await (await import('./gateway/stream.js')).stream(options), options.json),
   );
 
 program
@@ -425,37 +262,6 @@ program
   .option('--json', 'machine-readable')
   .action(async (options: GossipOptions & { json?: boolean }) =>
     print(await (await import('./gossip/gossip.js')).gossip(options), options.json),
-  );
-
-program
-  .command('watchers')
-  .description('what readers of the live view cost a gateway, in brief and in full')
-  .option('--members <n>', 'that beat once a second', count, 1000)
-  .option('--readers <n>', 'at once', count, 1000)
-  .option('--seconds <n>', 'of each case', count, 20)
-  .option('--json', 'machine-readable')
-  .action(async (options: { members: number; readers: number; seconds: number; json?: boolean }) =>
-    print(await (await import('./gateway/watchers.js')).watchers(options), options.json),
-  );
-
-program
-  .command('page')
-  .description('the web page in Chromium: its size, the first verdict, changes while it is scrolled')
-  .option('--members <n>', 'made up', count, 1000)
-  .option('--seconds <n>', 'of each case', count, 30)
-  .option('--json', 'machine-readable')
-  .action(async (options: { members: number; seconds: number; json?: boolean }) =>
-    print(await (await import('./page.js')).page(options), options.json),
-  );
-
-program
-  .command('sessions')
-  .description('parallel writes to shared sessions by several processes, on Redis, SQLite and files: none may be lost')
-  .option('--writes <n>', 'of each case', count, 10_000)
-  .option('--processes <n>', 'that write', count, 4)
-  .option('--json', 'machine-readable')
-  .action(async (options: { writes: number; processes: number; json?: boolean }) =>
-    print(await (await import('./sessions.js')).sessions(options), options.json),
   );
 
 program

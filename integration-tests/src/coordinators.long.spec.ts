@@ -2,8 +2,6 @@
  * What three coordinators promise together, tried on real processes: killed, stopped, left alone, moved, and without a
  * bus, while clients give orders and read. In the end the whole history of answers must be one that a single
  * coordinator could have given.
- *
- * Cut networks and many trials are in `npm run bench -- coordinators`.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { clusterStatusSchema, decodeClusterEvent, errorBodySchema, EVENTS_TOPIC } from '@muster/contracts';

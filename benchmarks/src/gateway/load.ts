@@ -21,7 +21,7 @@ export async function load(url: string, perSecond: number, seconds: number): Pro
 }
 
 /** `send` receives the start time of the load. */
-export async function steadily(
+async function steadily(
   send: (startedMs: number) => Promise<Answered>,
   perSecond: number,
   seconds: number,

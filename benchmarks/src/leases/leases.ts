@@ -3,12 +3,12 @@ import { loadavg } from 'node:os';
 import { CoordinatorGroup } from '@muster/test-cluster';
 import { findServer } from '@muster/test-servers';
 import { machineConditions, packageVersion } from '../conditions.js';
-import { EtcdProcesses } from '../consensus/etcd-processes.js';
 import { etcdVersion } from '../detection/etcd.js';
 import { startConsul } from '../other-programs/registry.js';
 import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { leaderChanges, leaseCost, TTL_MS } from './crowd.js';
+import { EtcdProcesses } from './etcd-processes.js';
 import { afterKill, keptThroughStop, STOP_MS } from './harms.js';
 import type { Variant } from './systems.js';
 

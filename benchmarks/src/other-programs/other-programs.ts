@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { ROOT, scratchFolder, Service } from '@muster/test-cluster';
-import { packagedIn } from '../cli.js';
+import { packagedIn } from './packaged.js';
 import { machineConditions } from '../conditions.js';
 import { LocalCluster } from '../local-cluster.js';
 import { memoryOf } from '../processes.js';

@@ -4,7 +4,7 @@ import { loadavg } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { scratchFolder, Service } from '@muster/test-cluster';
 import { freePort } from '@muster/testing';
-import { packagedIn } from '../cli.js';
+import { packagedIn } from './packaged.js';
 import { machineConditions } from '../conditions.js';
 import { LocalCluster } from '../local-cluster.js';
 import { coresOf } from './cost.js';

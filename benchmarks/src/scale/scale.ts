@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { until } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
-import { watched } from '../gateway/watchers.js';
+import { cpuSecondsOf, memoryOf, processTree } from '../processes.js';
 import { printLine, printProgress } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { nodeIdOf } from '../sample-beat.js';
@@ -85,6 +85,16 @@ async function measure(
 function printed(rows: Row[]): Row[] {
   for (const row of rows) printLine(`scale: ${row.metric}: ${typical(row).toFixed(0)} ${row.unit}`);
   return rows;
+}
+
+/** Measures a process for a while: its share of a core in percent, and its resident memory with that of its children. */
+async function watched(pid: number, seconds: number): Promise<{ core: number; mebibytes: number }> {
+  const before = cpuSecondsOf([pid]);
+  const startedMs = performance.now();
+  await sleep(seconds * 1000);
+  const tookSeconds = (performance.now() - startedMs) / 1000;
+  const mebibytes = processTree(pid).reduce((sum, member) => sum + memoryOf(member).rssBytes, 0) / 2 ** 20;
+  return { core: ((cpuSecondsOf([pid]) - before) / tookSeconds) * 100, mebibytes };
 }
 
 /** Coordinators differ by whether their lanes are checked, and by whether the gateway follows them. */

@@ -1,4 +1,4 @@
-/** The benchmarks on the corpus, on `examples/shop`, on slowdowns, and on the recording of incidents. */
+/** The benchmarks on the corpus, on `examples/shop`, and on baselines. */
 import type { Command } from 'commander';
 import type { CorpusOptions } from '../corpus/corpus.js';
 import type { RowOptions } from '../corpus/row/rows.js';
@@ -62,11 +62,6 @@ export function addShopBenchmarks(
       print(await (await import('./incidents.js')).incidents(options), options.json),
     );
   program
-    .command('recording')
-    .description('CPU and memory of the recorder of incidents, and how many minutes it keeps')
-    .option('--json', 'machine-readable')
-    .action(async ({ json }: { json?: boolean }) => print(await (await import('./recording.js')).recording(), json));
-  program
     .command('shop-cost')
     .description('CPU and memory of a NestJS service: bare, and under the preload, OpenTelemetry and dd-trace')
     .option('--rounds <n>', 'each with new processes', count, 5)
@@ -74,36 +69,9 @@ export function addShopBenchmarks(
     .action(async (options: { rounds: number; json?: boolean }) =>
       print(await (await import('./cost.js')).cost(options), options.json),
     );
-  addSlowdownBenchmarks(program, count, print);
-}
-
-const addSlowdownBenchmarks: typeof addShopBenchmarks = (program, count, print) => {
-  program
-    .command('quiet-hour')
-    .description('messages about a healthy service with bursts, cold starts, exports, uploads, long polls and batches')
-    .option('--minutes <n>', 'before the real slowdown', count, 60)
-    .option('--json', 'machine-readable')
-    .action(async (options: { minutes: number; json?: boolean }) =>
-      print(await (await import('../slowdowns/quiet-hour.js')).quietHour(options), options.json),
-    );
-  program
-    .command('latency-series')
-    .description('false alarms and events found in labelled hourly latencies, with a plain rule beside')
-    .argument('<folder>', 'CSV files with the columns TimeStamp, Value and Label')
-    .option('--json', 'machine-readable')
-    .action(async (folder: string, { json }: { json?: boolean }) =>
-      print((await import('../slowdowns/series.js')).series(folder), json),
-    );
-  program
-    .command('full-day')
-    .description('memory and disk of `muster server` with a day of 30 services, and how soon a page shows 200 routes')
-    .option('--json', 'machine-readable')
-    .action(async ({ json }: { json?: boolean }) =>
-      print(await (await import('../slowdowns/full-day.js')).fullDay(), json),
-    );
   program
     .command('baselines')
     .description('time and memory for the baselines of 50 and 500 services, with none, some and all of them slow')
     .option('--json', 'machine-readable')
     .action(async ({ json }: { json?: boolean }) => print(await (await import('../slowdowns/fleet.js')).fleet(), json));
-};
+}

@@ -42,7 +42,7 @@ const restart =
 const searches: Event = ({ traffic, watch }) => watch.wait(15_000).finally(traffic.add(130, () => SEARCH));
 const batch: Event = ({ traffic }) => traffic.ask(indexing(200, 60));
 
-/** Events of `quiet-hour`, each at its second, as they meet in that hour. The cache of the archive fills for minutes. */
+/** Harmless events of `archive` that overlap, each at its second. The cache of the archive fills for minutes. */
 const meeting =
   (...events: readonly (readonly [second: number, event: Event])[]): Faults[string] =>
   (application, name) =>

@@ -1,16 +1,13 @@
-/** Three etcd members with default settings, for comparison. They get the same writes through etcd's HTTP gateway. */
+/** Three etcd members with default settings, for comparison. */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { scratchFolder, until } from '@muster/test-cluster';
 import { freePort, launch } from '@muster/testing';
 import { z } from 'zod';
 
 const START_MS_MAX = 30_000;
-/** A write is retried after this time, because it may be waiting for a dead leader. */
-const WRITE_MS_MAX = 250;
 const statusSchema = z.object({
   header: z.object({ member_id: z.string() }),
   leader: z.string().optional(),
@@ -38,13 +35,12 @@ export class EtcdProcesses {
         peer: `http://127.0.0.1:${await freePort()}`,
       });
     const group = new EtcdProcesses(places);
-    for (const { name } of places) group.run(name, 'new');
+    for (const { name } of places) group.run(name);
     await group.settled();
     return group;
   }
 
-  /** Starts a member, keeping any data that it has. */
-  run(name: string, state: 'new' | 'existing' = 'existing'): void {
+  private run(name: string): void {
     const { client, peer } = this.place(name);
     const cluster = this.places.map((place) => `${place.name}=${place.peer}`).join(',');
     const where = [
@@ -58,8 +54,6 @@ export class EtcdProcesses {
       peer,
       '--initial-cluster',
       cluster,
-      '--initial-cluster-state',
-      state,
     ];
     this.children.set(
       name,
@@ -91,37 +85,6 @@ export class EtcdProcesses {
     return this.place(await this.settled()).client;
   }
 
-  /** Retries a write at all members but `except`, in parallel, until one commits it. */
-  async commit(except = ''): Promise<void> {
-    const others = this.places.filter(({ name }) => name !== except);
-    const isDone = { yes: false };
-    const lane = async ({ client }: Place): Promise<void> => {
-      while (!isDone.yes) {
-        if (await put(client, WRITE_MS_MAX)) isDone.yes = true;
-        else await pause(1);
-      }
-    };
-    await Promise.race(others.map(lane));
-  }
-
-  /** Sends `count` writes to the leader, `lanes` at a time. Samples are milliseconds. */
-  async many(count: number, lanes: number): Promise<{ readonly tookMs: number; readonly samples: readonly number[] }> {
-    const client = await this.leaderUrl();
-    const samples: number[] = [];
-    let begun = 0;
-    const startedMs = performance.now();
-    const lane = async (): Promise<void> => {
-      while (begun < count) {
-        begun += 1;
-        const sinceMs = performance.now();
-        if (!(await put(client, START_MS_MAX))) throw new Error('etcd refused a write');
-        samples.push(performance.now() - sinceMs);
-      }
-    };
-    await Promise.all(Array.from({ length: lanes }, lane));
-    return { tookMs: performance.now() - startedMs, samples };
-  }
-
   async kill(name: string): Promise<void> {
     const child = this.children.get(name);
     if (child === undefined) return;
@@ -150,20 +113,4 @@ async function post(url: string, path: string, body: object, timeoutMs: number):
     signal: AbortSignal.timeout(timeoutMs),
   });
   return statusSchema.parse(await answer.json());
-}
-
-const VALUE = btoa('x'.repeat(128));
-
-async function put(url: string, timeoutMs: number): Promise<boolean> {
-  try {
-    const answer = await fetch(`${url}/v3/kv/put`, {
-      method: 'POST',
-      body: JSON.stringify({ key: btoa('key'), value: VALUE }),
-      signal: AbortSignal.timeout(timeoutMs),
-    });
-    await answer.arrayBuffer();
-    return answer.ok;
-  } catch {
-    return false;
-  }
 }
