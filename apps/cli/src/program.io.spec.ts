@@ -36,3 +36,12 @@ test('--help lists the commands and what exit codes mean', async () => {
   for (const command of commands.split(' ')) expect(out).toMatch(new RegExp(`^  ${command}[ |]`, 'm'));
   for (const value of Object.values(EXIT)) expect(out).toMatch(new RegExp(`^  ${value}  `, 'm'));
 });
+
+test('--help puts every command into a group, and fits 80 columns', async () => {
+  const { out } = await muster('--help');
+  expect(out).toMatch(/^Set up Muster:\n {2}server /m);
+  expect(out).toMatch(/^Find out what is wrong:\n {2}problems /m);
+  // Commander lists a command without a group under this heading.
+  expect(out).not.toContain('Commands:');
+  expect(out.split('\n').filter((line) => line.length > 80)).toEqual([]);
+});

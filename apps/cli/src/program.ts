@@ -19,6 +19,7 @@ import { declareStatus } from './commands/status/declare.js';
 import { declareUser } from './commands/user/declare.js';
 import type { CliContext } from './context.js';
 import { CliError, EXIT, type ExitCode } from './exit-codes.js';
+import { groupHelp } from './help-groups.js';
 
 const EXIT_CODES_HELP = `
 Exit codes:
@@ -26,13 +27,17 @@ Exit codes:
   1  it was tried and did not work
   2  the command line makes no sense
   3  there is no cluster, or nothing answers
-  4  the cluster is not well: no quorum, nobody HEALTHY, or a member DEGRADED, SUSPECT or DOWN (status);
-     nobody leads, or a coordinator is away or behind (raft status); it was not well in time (wait);
-     something is wrong (doctor); a problem is open and no operator has silenced it (problems);
-     no quorum, or a service has a faulty member (services); a database is not current (databases)
+  4  the cluster is not well:
+       status       no quorum, nobody HEALTHY, or one DEGRADED, SUSPECT or DOWN
+       services     no quorum, or a service has a faulty member
+       problems     a problem is open, and no operator has silenced it
+       doctor       something is wrong
+       wait         it was not well in time
+       raft status  nobody leads, or a coordinator is away or behind
+       databases    a database is not current
   5  a local cluster runs here already (up, server)
   75  the lease was taken by another holder, or was lost (lease)
-  130  stopped at once by a second Ctrl-C (up), or by Ctrl-C before all was well (wait)
+  130  stopped at once by a second Ctrl-C (up), or by the first (wait)
   run and lease end with the exit code of their program
 
 Colour follows NO_COLOR and FORCE_COLOR.`;
@@ -87,6 +92,7 @@ export function declare(context: CliContext, done: (code: ExitCode) => void): Co
   declareUser(program, context, done);
   declareSetup(program, context, done);
   declareRoles(program, context, done);
+  groupHelp(program);
   pointToHelp(program, context.terminal.command);
   return program;
 }
