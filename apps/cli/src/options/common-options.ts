@@ -41,7 +41,7 @@ export const withConnectionOptions = (command: Command): Command =>
   command
     .option(
       '--coordinator <url>',
-      'may be repeated (default: MUSTER_CLUSTER_COORDINATORS, else the local cluster)',
+      'may be repeated (default: MUSTER_CLUSTER_COORDINATORS, else those that MUSTER_URL names, else the local cluster)',
       (value: string, before: readonly string[] | undefined) => [...(before ?? []), value],
     )
     .option('--data <folder>', 'folder of the local cluster (default: the nearest .muster)')

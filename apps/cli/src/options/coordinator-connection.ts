@@ -1,7 +1,8 @@
 /** How `muster run` and `muster lease` reach the coordinators, as an agent would. */
 import { resolve } from 'node:path';
-import type { AgentOptions } from '@muster/agent';
-import { variableOf } from '@muster/config';
+import { type AgentOptions, type CoordinatorSource, preloads } from '@muster/agent';
+import { coordinatorSource, variableOf } from '@muster/config';
+import { withScheme } from '@muster/net';
 import type { TlsFlags } from '../cluster-client/tls-files.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT } from '../exit-codes.js';
@@ -18,12 +19,47 @@ export interface ConnectionFlags extends TlsFlags {
   readonly tokenFile?: string;
 }
 
-export function coordinatorsOf({ env, cwd }: CliContext, { coordinator, data }: ConnectionFlags): readonly string[] {
-  const source = coordinator === undefined ? 'MUSTER_CLUSTER_COORDINATORS' : '--coordinator';
-  const listed = coordinator?.join() ?? (data === undefined ? variableOf(env, source) : null) ?? '';
-  const urls = listed.split(/[\s,"']+/).filter((url) => url !== '');
+type Seeds = Parameters<typeof preloads.followSeeds>[0];
+
+/**
+ * In order of precedence: `--coordinator`, `--data`, `MUSTER_CLUSTER_COORDINATORS`, `MUSTER_URL`, and the local cluster.
+ * The variables rank as in the preload. Only `MUSTER_URL` is incomplete, because it may name any gateway or coordinator.
+ */
+export function seedsOf(context: CliContext, { coordinator, data }: ConnectionFlags): Seeds {
+  const named = urlsIn(coordinator?.join() ?? '', '--coordinator');
+  if (named.length > 0) return { urls: named, isComplete: true };
+  for (const name of data === undefined ? ['MUSTER_CLUSTER_COORDINATORS', 'MUSTER_URL'] : []) {
+    const urls = urlsIn(variableOf(context.env, name) ?? '', name);
+    if (urls.length > 0) return { urls, isComplete: name !== 'MUSTER_URL' };
+  }
+  return { urls: localCoordinators(context, data), isComplete: true };
+}
+
+/** The coordinators, or a search for them. `say` gets each new reason why the search has failed. */
+export function coordinatorsOf(
+  context: CliContext,
+  flags: ConnectionFlags,
+  say: (line: string) => void,
+): CoordinatorSource {
+  const seeds = seedsOf(context, flags);
+  if (seeds.isComplete) return coordinatorSource(seeds.urls);
+  const token = tokenOf(context, flags);
+  const access = { token: typeof token === 'function' ? token : () => token, tls: tlsOf(context, flags) };
+  let lastFault: string | null = null;
+  return preloads.followSeeds(seeds, access, (fault) => {
+    if (fault !== null && fault !== lastFault) say(`MUSTER_URL leads to no coordinator yet: ${fault}`);
+    lastFault = fault;
+  });
+}
+
+function urlsIn(text: string, source: string): readonly string[] {
+  const given = text.split(/[\s,"']+/).filter((url) => url !== '');
+  const urls = source === 'MUSTER_URL' ? given.map(withScheme) : given;
   for (const url of urls) usableUrl(url.replace(/^dns\+/, ''), source);
-  if (urls.length > 0) return urls;
+  return urls;
+}
+
+function localCoordinators({ env, cwd }: CliContext, data: string | undefined): readonly string[] {
   const home = findHome(cwd, data);
   const state = readState(home) ?? (data === undefined ? (serverAt(env, SERVER_PORT)?.state ?? null) : null);
   if (state === null && data !== undefined)
@@ -41,7 +77,7 @@ export function tokenFileOf(context: CliContext, flags: ConnectionFlags, urls: r
 
 /** A file is read at every use, so that the token can be renewed. */
 export function tokenOf(context: CliContext, flags: ConnectionFlags): AgentOptions['token'] {
-  const tokenFile = tokenFileOf(context, flags, coordinatorsOf(context, flags));
+  const tokenFile = tokenFileOf(context, flags, seedsOf(context, flags).urls);
   const first = givenToken(context, { tokenFile }) ?? undefined;
   return tokenFile === undefined ? first : () => givenToken(context, { tokenFile }) ?? undefined;
 }

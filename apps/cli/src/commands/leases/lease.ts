@@ -5,7 +5,7 @@
 import { hostname } from 'node:os';
 import { CoordinatorList, defaultNodeId } from '@muster/agent';
 import { messageOf } from '@muster/base';
-import { coordinatorSource, variableOf } from '@muster/config';
+import { variableOf } from '@muster/config';
 import {
   describeIssues,
   JOB_ERROR_LENGTH_MAX,
@@ -77,7 +77,7 @@ export async function runLease(
     warn: (_: object, line: string) => say(line),
     error: (_: object, line: string) => say(line),
   };
-  const source = coordinatorSource(coordinatorsOf(context, flags));
+  const source = coordinatorsOf(context, flags, say);
   const coordinators = new CoordinatorList({ source, isShort: () => false, onChange: () => undefined, logger });
   const token = tokenOf(context, flags);
   await coordinators.start();

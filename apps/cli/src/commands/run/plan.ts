@@ -3,14 +3,14 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Agent, type AgentOptions } from '@muster/agent';
 import { isSwitchedOff, messageOf, urlHost } from '@muster/base';
-import { ConfigError, coordinatorSource, loadConfig, savedText, sections, variableOf } from '@muster/config';
+import { ConfigError, loadConfig, savedText, sections, variableOf } from '@muster/config';
 import { isCheckUrl } from '@muster/contracts';
 import { bindHostFor, hostTowards, isHost, plainHost } from '@muster/net';
 import type { CheckTarget } from '@muster/prober';
 import { z } from 'zod';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT } from '../../exit-codes.js';
-import { type ConnectionFlags, coordinatorsOf, tlsOf, tokenOf } from '../../options/coordinator-connection.js';
+import { type ConnectionFlags, coordinatorsOf, seedsOf, tlsOf, tokenOf } from '../../options/coordinator-connection.js';
 import { recogniseRuntime } from './runtime.js';
 
 export interface RunFlags extends ConnectionFlags {
@@ -55,7 +55,7 @@ export function reporterOf(context: CliContext, flags: Partial<RunFlags> & Pick<
     service: flags.service,
     nodeId: flags.nodeId ?? variableOf(env, 'MUSTER_NODE_ID') ?? undefined,
     tags: flags.tag,
-    coordinators: coordinatorSource(coordinatorsOf(context, flags)),
+    coordinators: coordinatorsOf(context, flags, (line) => context.terminal.complain(`muster run: ${line}`)),
     token: tokenOf(context, flags),
     tls: tlsOf(context, flags),
     errorMessages: isSwitchedOff(variableOf(env, 'MUSTER_ERROR_MESSAGES')) ? false : flags.errorMessages,
@@ -78,9 +78,9 @@ export async function planOf(context: CliContext, flags: RunFlags, command: read
   const { port, scheme, checkInterval = 1000, checkTimeout = 2000, leaveDelay = 500 } = flags;
   if ([checkInterval, checkTimeout].some((ms) => ms < CHECK_MS.least || ms > CHECK_MS.most))
     throw usage('--check-interval and --check-timeout must lie between 0.1s and 1h');
-  const coordinators = coordinatorsOf(context, flags);
+  const seeds = seedsOf(context, flags);
   const host = plainHost(
-    flags.host ?? variableOf(env, 'MUSTER_NODE_ADVERTISE_HOST') ?? (await hostTowards(coordinators)),
+    flags.host ?? variableOf(env, 'MUSTER_NODE_ADVERTISE_HOST') ?? (await hostTowards(seeds.urls)),
   );
   const at = `${urlHost(host)}:${port}`;
   if (!isHost(host)) throw usage(`--host ${host} is not a host name or IP address: leave out scheme and port`);

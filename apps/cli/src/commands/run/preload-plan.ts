@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { variableOf } from '@muster/config';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT } from '../../exit-codes.js';
-import { coordinatorsOf, tlsOf, tokenFileOf } from '../../options/coordinator-connection.js';
+import { seedsOf, tlsOf, tokenFileOf } from '../../options/coordinator-connection.js';
 import type { RunFlags } from './plan.js';
 
 export type PreloadFlags = Partial<RunFlags> & { readonly preload?: boolean; readonly job?: string };
@@ -13,15 +13,14 @@ const usage = (message: string): CliError => new CliError(EXIT.usage, message);
 export function preloadEnvironment(context: CliContext, flags: PreloadFlags, option: string): NodeJS.ProcessEnv {
   requireFitting(flags);
   const { env, cwd } = context;
-  const url = (flags.coordinator ?? flags.data) === undefined ? variableOf(env, 'MUSTER_URL') : null;
-  const urls = url === null ? coordinatorsOf(context, flags) : [url];
+  const { urls, isComplete } = seedsOf(context, flags);
   const tokenFile = tokenFileOf(context, flags, urls);
   const tags = Object.entries(flags.tag ?? {}).map((pair) => pair.join('='));
   if (tags.some((tag) => tag.includes(','))) throw usage('the --tag of a preloaded program cannot hold a comma');
   const tls = tlsOf(context, flags);
   const given = Object.entries({
     NODE_OPTIONS: `${env['NODE_OPTIONS'] ?? ''} ${option}`.trim(),
-    MUSTER_CLUSTER_COORDINATORS: url === null && urls.join(),
+    MUSTER_CLUSTER_COORDINATORS: isComplete && urls.join(),
     MUSTER_SERVICE: flags.service,
     MUSTER_JOB: flags.job,
     MUSTER_LISTEN_PORT: flags.port?.toString(),

@@ -1,6 +1,7 @@
 /** The member that stands for a program: it joins when the program is ready, and reports its checks. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { Agent } from '@muster/agent';
+import { Agent, type AgentOptions } from '@muster/agent';
+import { withinMs } from '@muster/base';
 import type { CheckOutcome, Ending } from '@muster/contracts';
 import { runCheck } from '@muster/prober';
 import type { RunPlan } from './plan.js';
@@ -13,6 +14,8 @@ const STARTING_CHECK_MS = 250;
 const REFUSALS_MIN = 2;
 /** The agent's timeout exceeds the check's by this much, because the check gives the better reason. Milliseconds. */
 const MARGIN_MS = 500;
+/** The report of a crash at start waits this long at most for the list of coordinators. Milliseconds. */
+const SEARCH_MS_MAX = 2000;
 
 const isGood = ({ result }: CheckOutcome): boolean => result === 'passing' || result === 'warning';
 
@@ -65,7 +68,7 @@ export class ProgramMember {
   /** Reports the ending, then closes lanes and probe port, as a crash does. True if it was a member. */
   async crash(ending: Promise<Ending>): Promise<boolean> {
     this.isOver = true;
-    const agent = this.agent ?? new Agent({ ...this.plan.agent, vitalsOf: false });
+    const agent = this.agent ?? new Agent({ ...(await withCoordinators(this.plan.agent)), vitalsOf: false });
     await agent.reportExit(await ending);
     agent.stop();
     return this.agent !== null;
@@ -95,4 +98,15 @@ export class ProgramMember {
     this.say(`${detail}: ${agent.nodeId} is DOWN until it answers again`);
     void this.join();
   }
+}
+
+/** An agent searches for coordinators only once it has started, so one that only reports a crash needs their list. */
+async function withCoordinators(options: AgentOptions): Promise<AgentOptions> {
+  const { coordinators } = options;
+  if (typeof coordinators !== 'function') return options;
+  const found = await withinMs(
+    coordinators().catch(() => []),
+    SEARCH_MS_MAX,
+  );
+  return found?.length ? { ...options, coordinators: found } : options;
 }

@@ -3,7 +3,7 @@ import { countOomKills, preloads, runs } from '@muster/agent';
 import { variableOf } from '@muster/config';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT } from '../../exit-codes.js';
-import { coordinatorsOf } from '../../options/coordinator-connection.js';
+import { seedsOf } from '../../options/coordinator-connection.js';
 import { leaveProcessOne } from '../../process-tree/process-one.js';
 import { OTHER_SIGNALS, STOP_SIGNALS } from '../../process-tree/signals.js';
 import { StderrTail } from '../../process-tree/stderr-tail.js';
@@ -75,12 +75,4 @@ export async function runJob(
   const ending = endingOf(exit, () => readProgramSource(program, stderr));
   await end({ ...ending, signal: stopSignal ?? ending.signal });
   return code;
-}
-
-/** Like the preload, a job finds the coordinators by `MUSTER_URL` unless they are named. */
-function seedsOf(context: CliContext, flags: PreloadFlags): Parameters<typeof runs.begin>[2] {
-  const isNamed = (flags.coordinator ?? flags.data ?? variableOf(context.env, 'MUSTER_CLUSTER_COORDINATORS')) !== null;
-  if (isNamed || variableOf(context.env, 'MUSTER_URL') === null)
-    return { urls: coordinatorsOf(context, flags), isComplete: true };
-  return runs.readSeeds(context.env);
 }

@@ -24,6 +24,9 @@ export interface Discovered {
   readonly fault: string | null;
 }
 
+/** A repeated search ends after this long, because an open attempt to connect delays the process's exit. */
+const SEARCH_MS_MAX = 1000;
+
 const withSlash = (url: string): string => url.replace(/\/*$/, '/');
 
 /** Asks the seeds for the coordinators. Never rejects: a failure is returned in `fault`. */
@@ -38,6 +41,30 @@ export async function discover(seeds: Seeds, options: DiscoveryOptions): Promise
   } catch (error) {
     return { urls, fault: `${new URL(urls[0] ?? '').origin}: ${messageOf((error as AggregateError).errors[0])}` };
   }
+}
+
+/**
+ * Returns a source of coordinators that asks the seeds at each call. It then calls `onLookup` with the reason why no
+ * search has succeeded so far, or with null.
+ */
+export function followSeeds(
+  seeds: Seeds,
+  { token, tls }: Pick<DiscoveryOptions, 'tls'> & { readonly token: () => string | undefined },
+  onLookup?: (fault: string | null) => void,
+): () => Promise<readonly string[]> {
+  let wasFound = false;
+  return async () => {
+    const { urls, fault } = await discover(seeds, {
+      token: token(),
+      tls,
+      timeoutMs: SEARCH_MS_MAX,
+      holdsProcess: false,
+    });
+    wasFound ||= fault === null;
+    onLookup?.(wasFound ? null : fault);
+    // A failed later search returns an empty list, on which the agent keeps its coordinators and their lanes.
+    return fault !== null && wasFound ? [] : urls;
+  };
 }
 
 async function ask(seed: string, { token, tls, ...limits }: DiscoveryOptions): Promise<readonly string[]> {

@@ -1,15 +1,13 @@
 /** Turns the settings of the preload into options of an agent: reads the files that they name, and finds coordinators. */
 import { readFileSync } from 'node:fs';
 import { messageOf, savedText } from '@muster/base';
-import { discover } from '../lane/discovery.js';
+import { followSeeds } from '../lane/discovery.js';
 import { type PreloadedOptions, SEEDS } from '../identity/preloaded.js';
 import { safely } from '../hooks/guards.js';
 import { FOUND } from '../identity/origin.js';
 import { valueOf } from '../identity/variables.js';
 import type { Settings } from './settings.js';
 
-/** A search for coordinators ends after this long, because an open attempt to connect delays the process's exit. */
-const DISCOVERY_MS_MAX = 1000;
 const NAMESPACE_FILE = '/var/run/secrets/kubernetes.io/serviceaccount/namespace';
 
 /**
@@ -20,19 +18,7 @@ export function agentOptionsOf(settings: Settings, onLookup?: (fault: string | n
   const { service, nodeId, tags, tls, seeds, errorMessages, tokenFile, zoneFile } = settings;
   const token = (): string | undefined => textOf('MUSTER_ACCESS_TOKEN_FILE', tokenFile) ?? settings.token;
   token();
-  let wasFound = false;
-  const coordinators = async (): Promise<readonly string[]> => {
-    const { urls, fault } = await discover(seeds, {
-      token: token(),
-      tls,
-      timeoutMs: DISCOVERY_MS_MAX,
-      holdsProcess: false,
-    });
-    wasFound ||= fault === null;
-    onLookup?.(wasFound ? null : fault);
-    // A failed later search returns an empty list, on which the agent keeps its coordinators and their lanes.
-    return fault !== null && wasFound ? [] : urls;
-  };
+  const coordinators = followSeeds(seeds, { token, tls }, onLookup);
   const zone = settings.zone ?? textOf('MUSTER_NODE_ZONE_FILE', zoneFile);
   const found = { [FOUND]: { namespace: 'namespace' in tags ? undefined : ownNamespace(), program: settings.program } };
   return {

@@ -5,16 +5,17 @@ import { keepReportingRun, sendExit } from '../engine/send-exit.js';
 import { findDeclaredJob, type JobIdentity } from '../exits/job-names.js';
 import { runDeliveryOf, senderOfRun } from '../exits/run-reports.js';
 import { type Environment, valueOf } from '../identity/variables.js';
-import type { Seeds } from '../lane/discovery.js';
+import { followSeeds, type Seeds } from '../lane/discovery.js';
 import type { AgentOptions } from '../options/options.js';
 import { type Invocation, readProgram } from './read-program.js';
-import { PARENT_VARIABLE, parentMark, seedsOf, serviceOf, tagsIn } from './settings.js';
+import { PARENT_VARIABLE, parentMark, serviceOf, tagsIn } from './settings.js';
 import { askPreload, CAN_ASK_PRELOADS } from './status.js';
 
-/** These functions exist for `muster run` and `muster doctor`. A member does not need them. */
+/** These functions exist for `muster run`, `muster lease` and `muster doctor`. A member does not need them. */
 export const preloads = {
   canAsk: CAN_ASK_PRELOADS,
   ask: askPreload,
+  followSeeds,
   /** Returns the service that a process with this invocation would join, or undefined if the process is a tool. */
   serviceOf(invocation: Invocation): string | undefined {
     const program = readProgram(invocation);
@@ -30,7 +31,6 @@ export const runs = {
   findJob: (env: Environment): JobIdentity | undefined => findDeclaredJob(env, hostname()),
   /** Names the service after the job, for a job whose service no setting names. */
   nameService: ({ job }: JobIdentity): string => serviceOf({}, { name: job }) ?? 'jobs',
-  readSeeds: seedsOf,
   readTags: (env: Environment): Record<string, string> => tagsIn(valueOf(env, 'MUSTER_NODE_TAGS')),
   /** Reports this process as a run. Returns a function that reports its end, and never rejects. */
   begin(options: AgentOptions, identity: JobIdentity, seeds: Seeds): (ending: Ending) => Promise<void> {
