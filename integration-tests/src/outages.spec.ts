@@ -32,6 +32,7 @@ const HEALTHY: Metrics = {
     raft_voters: 3,
     raft_is_voter: 1,
     raft_has_quorum: 1,
+    raft_counts: 1,
     [DOWN]: 0,
     [canary(0)]: 1,
     [canary(1)]: 1,
@@ -64,7 +65,7 @@ withPrometheus('with Prometheus', () => {
     [
       'two coordinators',
       ['NoLeader'],
-      { ...killed('c1 c2'), ...on('c3', { raft_has_quorum: 0, [DOWN]: 1, coordinator_lanes_open: 6 }) },
+      { ...killed('c1 c2'), ...on('c3', { raft_has_quorum: 0, raft_counts: 0, [DOWN]: 1, coordinator_lanes_open: 6 }) },
     ],
     ['all coordinators', ['NoLeader'], killed(ALL)],
     ['the election rules', ['TwoLeadersInTerm'], { 'c2 coordinator_is_leader': 1 }],

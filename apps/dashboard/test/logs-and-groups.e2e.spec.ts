@@ -104,8 +104,8 @@ describeInBrowser('logs and groups', { count: 24, scene: 'well', hasQuietLogs: t
     expect(await page.getByRole('heading', { level: 1 }).innerText()).not.toContain('No record');
   });
 
-  test('the old address of the groups leads on to the record that fails, and to the logs of its consumer', async () => {
-    const { page } = await open(browser, `${gateway.url}/ui/consumers`, PHONE);
+  test('the list of groups leads on to the record that fails, and to the logs of its consumer', async () => {
+    const { page } = await open(browser, `${gateway.url}/ui/groups`, PHONE);
     await page.getByRole('link', { name: 'billing', exact: true }).click();
     await heading(page, 'Group billing is stuck. A record keeps failing.');
     const stuck = page.locator('section', { hasText: 'billing-1 is stuck' });

@@ -8,8 +8,8 @@ import { CRASH, groupIn, World } from '../testing/world.js';
 import { alertsBody, edited, webhookBody } from '../src/index.js';
 
 const DB = 'postgres://db:5432';
-const REFUSED = { code: 'ECONNREFUSED', error: 'Error: connect ECONNREFUSED 10.0.0.5:5432' };
-const BUG = { code: '500', error: 'TypeError: no rate', at: 'tax.ts:41' };
+const REFUSED = { class: 'connect', code: 'ECONNREFUSED', error: 'Error: connect ECONNREFUSED 10.0.0.5:5432' };
+const BUG = { class: 'bug', code: '500', error: 'TypeError: no rate', at: 'tax.ts:41' };
 const failures = (more: Partial<Failures>): Failures => ({
   failed: 20,
   streak: 20,
@@ -64,7 +64,7 @@ function allWell(): void {
 }
 
 function databaseStops(): void {
-  report(of('orders', 'billing'), [call(DB, REFUSED)], [route('GET /a', { error: REFUSED.error })]);
+  report(of('orders', 'billing'), [call(DB, REFUSED)], [route('GET /a', { ...REFUSED, code: '500' })]);
   webFails();
 }
 
@@ -170,7 +170,11 @@ describe('one cause', () => {
   });
 
   test('a suspect member whose callers suffer is the cause, unless it answers again soon', () => {
-    report(of('web'), [call('http://orders:80', { code: 'timeout' })], [route('GET /', { code: '504' })]);
+    report(
+      of('web'),
+      [call('http://orders:80', { class: 'timeout', code: 'timeout' })],
+      [route('GET /', { code: '504' })],
+    );
     world.set('orders-1', 'SUSPECT');
     world.run(6);
     expect(titles()).toEqual([]);
@@ -278,7 +282,7 @@ describe('one cause', () => {
       world.run(1);
     }
     world.set(of('billing'), 'DOWN', CRASH);
-    report(of('web'), [], [route('GET /', { code: 'hung' })]);
+    report(of('web'), [], [route('GET /', { class: 'timeout', code: 'hung' })]);
     world.run(30);
     expect([world.sent, paths()]).toEqual([['opened service/billing'], ['web < service/billing']]);
   });

@@ -28,7 +28,7 @@ test.each([
   ['from an editor on Windows', `\uFEFF${TEXT.replaceAll('\n', '\r\n')}\r\n`],
 ])('a recording %s gives its messages', async (_, content) => {
   const { out, code } = await replay(content);
-  expect(out).toMatch(/Critical: Redis at localhost:6379 [^]*Affected: [^]*✅ Resolved [^]*1 problem and 2 messages/);
+  expect(out).toMatch(/Critical: .*Redis at localhost:6379 [^]*Affected: [^]*✅ Resolved [^]*1 problem and 2 messages/);
   expect(code).toBe(EXIT.ok);
 });
 

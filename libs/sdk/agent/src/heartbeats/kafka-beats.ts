@@ -26,13 +26,13 @@ export class KafkaBeats implements Pick<MessageBus, 'publish'> {
 
   async publish(...[topic, records]: Parameters<MessageBus['publish']>): Promise<void> {
     if (this.isClosed) throw new Error('the agent has stopped');
-    if (!this.isAllowed()) {
-      // A missing package is reported first, because no coordinator can remedy that.
-      await loadProducer();
-      throw new Error(NOT_ALLOWED);
-    }
     if (this.failure !== null && performance.now() < this.failure.untilMs) throw this.failure.error;
     const prefixed = (this.options.prefix ?? '') + topic;
+    if (!this.isAllowed()) {
+      // A missing package is reported first, because no coordinator can remedy that.
+      await loadProducer().catch((error: unknown) => this.fail(prefixed, error));
+      throw new Error(NOT_ALLOWED);
+    }
     const used = (this.producer ??= this.connect());
     const messages = records.map(({ key, value }) => ({ key, value: value && Buffer.from(value) }));
     try {
@@ -42,19 +42,24 @@ export class KafkaBeats implements Pick<MessageBus, 'publish'> {
     } catch (error) {
       // The failed producer is dropped, so that a new producer looks up the brokers and partition leaders again.
       if (this.producer === used) this.disconnect();
-      if (this.failure === null && !this.isClosed)
-        this.logger.warn(
-          {},
-          `Kafka takes no heartbeats for ${prefixed}, so they go straight to the coordinators: ${explain(error)}`,
-        );
-      this.failure = { error, untilMs: performance.now() + PAUSE_MS };
-      throw error;
+      this.fail(prefixed, error);
     }
   }
 
   close(): void {
     this.isClosed = true;
     this.disconnect();
+  }
+
+  /** Warns once for a run of failures, and pauses before the next attempt. */
+  private fail(topic: string, error: unknown): never {
+    if (this.failure === null && !this.isClosed)
+      this.logger.warn(
+        {},
+        `Kafka takes no heartbeats for ${topic}, so they go straight to the coordinators: ${explain(error)}`,
+      );
+    this.failure = { error, untilMs: performance.now() + PAUSE_MS };
+    throw error;
   }
 
   private async connect(): Promise<Producer> {
