@@ -1,6 +1,7 @@
 /** The injected faults, and the correct causes for each. */
-import type { Problem } from '@muster/contracts';
+import type { FailureClass, Problem } from '@muster/contracts';
 import { type Database, type Fleet, placeOf, refused, type Service, targetOf } from './fleet.js';
+import type { Result } from './process.js';
 
 export interface Fault {
   /** The services and databases that it breaks. */
@@ -40,19 +41,22 @@ function ofService(fleet: Fleet, fault: NonNullable<Service['fault']>): Fault {
   return of(service, (isOn) => (service.fault = isOn ? fault : undefined));
 }
 
-const throws = (error: string) => ({ ms: 1, failure: { code: '500', error } });
+const throws = (failureClass: FailureClass, error: string): Result => ({
+  ms: 1,
+  failure: { class: failureClass, code: '500', error },
+});
 
 /** Null where the fleet has nothing of that kind. */
 export const FAULTS: Readonly<Record<string, (fleet: Fleet) => Fault | null>> = {
   'a database stops': (fleet) => ofDatabase(fleet, refused),
   'a database hangs': (fleet) => ofDatabase(fleet, () => HANGS),
   'a route has a bug': (fleet) =>
-    ofService(fleet, ({ name }) => (name.endsWith('0') ? throws('TypeError: x is undefined') : undefined)),
+    ofService(fleet, ({ name }) => (name.endsWith('0') ? throws('bug', 'TypeError: x is undefined') : undefined)),
   'a service fails half its requests': (fleet) =>
-    ofService(fleet, () => (fleet.random.chance(0.5) ? throws('Error: the key has expired') : undefined)),
+    ofService(fleet, () => (fleet.random.chance(0.5) ? throws('other', 'Error: the key has expired') : undefined)),
   'one member fails': (fleet) =>
     ofService(fleet, ({ service }, process) =>
-      process === service.processes[0] ? throws('Error: ENOSPC') : undefined,
+      process === service.processes[0] ? throws('disk', 'Error: ENOSPC') : undefined,
     ),
   'a service hangs': (fleet) => ofService(fleet, () => HANGS),
   'a service is killed'(fleet) {

@@ -35,21 +35,22 @@ export interface Service {
 }
 
 const TIMEOUT_MS = 2000;
-const ORDINARY = { share: 0.003, failure: { code: '500', error: 'Error: an ordinary error' } };
+const ORDINARY = { share: 0.003, failure: { class: 'other', code: '500', error: 'Error: an ordinary error' } } as const;
 const STYLES: readonly Service['passOn'][] = [
-  ({ code }) => ({ code: code === 'timeout' ? '504' : '502' }),
-  ({ code, error }) => ({
+  ({ code }) => (code === 'timeout' ? { class: 'timeout', code: '504' } : { class: 'remote', code: '502' }),
+  ({ class: failureClass, code, error }) => ({
+    class: failureClass,
     code: '500',
     error: error ?? `Error: ${code === 'timeout' ? 'timeout exceeded' : `Request failed with status code ${code}`}`,
   }),
-  () => ({ code: '500', error: 'AppError: the data could not be loaded' }),
-  () => ({ code: '500' }),
+  () => ({ class: 'other', code: '500', error: 'AppError: the data could not be loaded' }),
+  () => ({ class: 'other', code: '500' }),
 ];
 
 export const placeOf = (url: string): string => url.slice(url.indexOf('//') + 2);
 export const refused = (url: string): Result => ({
   ms: 1,
-  failure: { code: 'ECONNREFUSED', error: `Error: connect ECONNREFUSED ${placeOf(url)}` },
+  failure: { class: 'connect', code: 'ECONNREFUSED', error: `Error: connect ECONNREFUSED ${placeOf(url)}` },
 });
 export const targetOf = ({ to }: Call): Service | Database => ('url' in to ? to : to.service);
 
@@ -117,8 +118,11 @@ export class Fleet {
     if (alive.length === 0) return refused(`http://${service.name}:80`);
     const process = this.pick(alive);
     const { ms, failure } = service.fault?.(route, process) ?? this.handle(route, process);
-    process.answered(name, this.second, { ms, failure: ms >= TIMEOUT_MS ? { code: 'abandoned' } : failure });
-    return { ms, failure: failure && { code: failure.code } };
+    process.answered(name, this.second, {
+      ms,
+      failure: ms >= TIMEOUT_MS ? { class: 'timeout', code: 'abandoned' } : failure,
+    });
+    return { ms, failure: failure && { class: 'remote', code: failure.code } };
   }
 
   private handle({ service, calls }: Route, process: Process): Result {
@@ -147,7 +151,8 @@ export class Fleet {
       : 'url' in to
         ? (to.fault ?? { ms: 1 })
         : this.serve(to);
-    const result = answer.ms >= TIMEOUT_MS ? { ms: TIMEOUT_MS, failure: { code: 'timeout' } } : answer;
+    const result: Result =
+      answer.ms >= TIMEOUT_MS ? { ms: TIMEOUT_MS, failure: { class: 'timeout', code: 'timeout' } } : answer;
     process.called(url, this.second, result);
     return result;
   }

@@ -1,8 +1,8 @@
 /** A simulated process, which counts its requests and calls as the agent does. */
-import type { Beat, CallReport, Failures } from '@muster/contracts';
+import type { Beat, CallReport, FailureClass, Failures } from '@muster/contracts';
 import type { Watched } from '@muster/problems';
 
-export type Failure = Pick<Failures, 'code' | 'error'>;
+export type Failure = Pick<Failures, 'code' | 'error'> & { readonly class: FailureClass };
 
 export interface Result {
   readonly ms: number;
@@ -52,9 +52,9 @@ class Window {
     const kinds = [
       ...Map.groupBy(seconds.flatMap(({ failures }) => failures).reverse(), ({ code, error }) => code + error).values(),
     ];
-    const { code, error } = kinds.sort((a, b) => b.length - a.length)[0]?.[0] ?? last.failure;
+    const failure = kinds.sort((a, b) => b.length - a.length)[0]?.[0] ?? last.failure;
     const streakMs = streak.count === 0 ? 0 : (second - streak.from) * 1000;
-    figures.failures = { failed, streak: streak.count, streakMs, lastMs: (second - last.second) * 1000, code, error };
+    figures.failures = { failed, streak: streak.count, streakMs, lastMs: (second - last.second) * 1000, ...failure };
     return figures;
   }
 }
@@ -105,7 +105,7 @@ export class Process {
     this.failed += Number(result.failure !== undefined);
   }
 
-  /** An older agent sends only totals. */
+  /** A member that observes no routes sends only totals. */
   beat(second: number, isOld = false): Beat {
     const { count, failed } = this;
     const calls = isOld ? [] : Array.from(this.calls, ([to, window]) => ({ to, ...window.figures(second) }));

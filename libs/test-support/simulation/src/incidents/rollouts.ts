@@ -7,7 +7,7 @@ import { Process } from './process.js';
 
 const ROLLOUT_AT = 200;
 const WATCHED_SECONDS = 240;
-const FAILURE = { code: '500', error: 'Error: no' };
+const FAILURE = { class: 'other', code: '500', error: 'Error: no' } as const;
 const ROUTES = ['POST /invoices', 'GET /a', 'GET /b', 'GET /c', 'GET /d'];
 
 /**
@@ -44,7 +44,7 @@ export function simulateRollout(seed: number, bugShare: number): number | null {
   return null;
 }
 
-const BUG = { code: '500', error: 'TypeError: no rate' };
+const BUG = { class: 'bug', code: '500', error: 'TypeError: no rate' } as const;
 
 /** Members of a new version join two old ones, and fail these shares of their requests. Returns what is told first. */
 export function firstMessageOfRollout(seed: number, bugShares: readonly number[]): Problem | undefined {
