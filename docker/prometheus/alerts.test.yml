@@ -191,12 +191,9 @@ tests:
       - { series: 'raft_term{instance="c1"}', values: '4x120' }
       - { series: 'raft_term{instance="c2"}', values: '4x120' }
       - { series: 'raft_term{instance="c3"}', values: '4x120' }
-      - { series: 'raft_has_quorum{instance="c1"}', values: '1x120' }
-      - { series: 'raft_has_quorum{instance="c2"}', values: '1x120' }
-      - { series: 'raft_has_quorum{instance="c3"}', values: '1x120' }
-      - { series: 'raft_is_voter{instance="c1"}', values: '1x120' }
-      - { series: 'raft_is_voter{instance="c2"}', values: '1x120' }
-      - { series: 'raft_is_voter{instance="c3"}', values: '1x120' }
+      - { series: 'raft_counts{instance="c1"}', values: '1x120' }
+      - { series: 'raft_counts{instance="c2"}', values: '1x120' }
+      - { series: 'raft_counts{instance="c3"}', values: '1x120' }
       - { series: 'raft_voters{instance="c1"}', values: '3x120' }
       - { series: 'raft_voters{instance="c2"}', values: '3x120' }
       - { series: 'raft_voters{instance="c3"}', values: '3x120' }
@@ -271,15 +268,11 @@ tests:
     input_series:
       - *leader
       - { series: 'raft_voters{instance="c1"}', values: '3x120' }
-      - { series: 'raft_is_voter{instance="c1"}', values: '1x120' }
-      - { series: 'raft_has_quorum{instance="c1"}', values: '1x120' }
-      - { series: 'raft_is_voter{instance="c2"}', values: '1x120' }
-      - { series: 'raft_has_quorum{instance="c2"}', values: '1x120' }
+      - { series: 'raft_counts{instance="c1"}', values: '1x120' }
+      - { series: 'raft_counts{instance="c2"}', values: '1x120' }
       # Restarts at 1:00, is back at 1:20, and is gone from 3:00 on.
-      - { series: 'raft_is_voter{instance="c3"}', values: '1x11 stale _x3 1x19 stale' }
-      - { series: 'raft_has_quorum{instance="c3"}', values: '1x11 stale _x3 1x19 stale' }
-      - { series: 'raft_is_voter{instance="c4"}', values: '0x120' }
-      - { series: 'raft_has_quorum{instance="c4"}', values: '1x120' }
+      - { series: 'raft_counts{instance="c3"}', values: '1x11 stale _x3 1x19 stale' }
+      - { series: 'raft_counts{instance="c4"}', values: '0x120' }
     alert_rule_test:
       - { eval_time: 100s, alertname: MusterQuorumAtRisk, exp_alerts: [] }
       - { eval_time: 170s, alertname: MusterQuorumAtRisk, exp_alerts: [] }
@@ -297,8 +290,7 @@ tests:
     input_series:
       - *leader
       - { series: 'raft_voters{instance="c1"}', values: '1x60' }
-      - { series: 'raft_is_voter{instance="c1"}', values: '1x60' }
-      - { series: 'raft_has_quorum{instance="c1"}', values: '1x60' }
+      - { series: 'raft_counts{instance="c1"}', values: '1x60' }
     alert_rule_test:
       - { eval_time: 3m, alertname: MusterQuorumAtRisk, exp_alerts: [] }
 

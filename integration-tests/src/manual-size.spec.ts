@@ -2,13 +2,13 @@
 import { globSync, readFileSync } from 'node:fs';
 import { repositoryFile } from './repository.js';
 
-const WORDS_MAX = 114_000;
+const WORDS_MAX = 105_000;
 /** These folders hold what is installed, built or reported, and are not in the repository. */
 const NOT_OURS = ['**/node_modules', '**/dist', 'reports', 'integration-tests/reports'];
 
 const countWords = (page: string): number => readFileSync(repositoryFile(page), 'utf8').match(/\S+/g)?.length ?? 0;
 
-test('all Markdown together has fewer than 114,000 words, counted as by `wc -w`', () => {
+test('all Markdown together has fewer than 105,000 words, counted as by `wc -w`', () => {
   const pages = globSync('**/*.md', { cwd: repositoryFile('.'), exclude: NOT_OURS });
 
   expect(pages).toContain('docs/README.md');

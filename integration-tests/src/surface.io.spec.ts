@@ -57,7 +57,7 @@ function change(folder: string, file: string, from: string, to: string): void {
 
 test('what is taken from a build is found, each by its name', async () => {
   const copy = copyOfBuild();
-  change(copy, 'libs/sdk/agent/dist/index.d.ts', `export { defaultNodeId } from './identity/incarnation.js';`, '');
+  change(copy, 'libs/sdk/agent/dist/index.d.ts', 'memberOptions }', '}');
   change(
     copy,
     'libs/sdk/agent/dist/options/options.d.ts',
@@ -78,11 +78,11 @@ test('what is taken from a build is found, each by its name', async () => {
   const { code, err } = await new Promise<{ code: unknown; err: string }>((done) =>
     execFile(process.execPath, [tool, copy], (error, _, stderr) => done({ code: error?.code, err: stderr })),
   );
-  const counters = ['batches_fenced', 'records_dead_letter', 'records_duplicate', 'records_stored', 'topics_recreated'];
+  const counters = ['records_duplicate', 'records_stored'];
   const losses = [
     'agent AgentOptions.zone: has to be given now',
     'agent AgentOptions.zone: is undefined no longer',
-    'agent defaultNodeId: is gone',
+    'agent memberOptions: is gone',
     'commands muster up(--fresh): is gone',
     'http consumer GET /events(cursor): is gone',
     'http consumer GET /logs(cursor): is gone',

@@ -45,7 +45,7 @@ describeInBrowser('the pages that explain', { count: 120, scene: 'failures' }, (
   });
 
   test('C4: "Run health check" checks anew, and "Refresh" shows the newest result', async () => {
-    const { page } = await open(browser, `${gateway.url}/ui/health`);
+    const { page } = await open(browser, `${gateway.url}/ui/gateways`);
     await page.getByRole('row', { name: /gateway-1.*This node/ }).waitFor();
     for (const [name, query] of [
       ['Refresh', '?fresh=false'],

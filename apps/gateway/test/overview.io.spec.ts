@@ -53,8 +53,8 @@ const event = (index: number, to: 'DOWN' | 'HEALTHY', minutesAgo: number): Clust
 function keep(fake: FakeCoordinator, kept: readonly ClusterEvent[]): void {
   fake.answer = (path, response) => {
     const events = kept.slice(0, Number(new URL(path, 'http://here').searchParams.get('limit') ?? kept.length));
-    const nextBefore = events.length < kept.length ? Number(events.at(-1)?.id.split('/')[2]) : null;
-    say(response, { events, nextBefore, missing: nextBefore === null ? 'the rest is forgotten' : null });
+    const nextBefore = Number(events.at(-1)?.id.split('/')[2]);
+    say(response, { events, nextBefore, missing: events.length < kept.length ? null : 'the rest is forgotten' });
   };
 }
 

@@ -51,6 +51,7 @@ async function member(
   const agent = new Agent({
     nodeId,
     service: 'consumer',
+    tags: { 'muster-owner': 'muster' },
     httpUrl: upstream.url,
     coordinators: gateways.map(({ host }) => host.httpUrl),
     heartbeat: { intervalMs: 50 },

@@ -183,15 +183,12 @@ describe("a team's service with the name of one of Muster's", () => {
     }
   });
 
-  test.each([
-    ['gets no log records if it runs under the preload', { 'muster-program': 'main.js' }, 503],
-    ['stands in for the producer otherwise, as in every release', {}, 200],
-  ])('in a cluster without a producer %s', async (_, tags, status) => {
+  test('gets no log records, even in a cluster without a producer', async () => {
     const team = at('a', await upstream(says('team')), {
       service: 'producer',
-      tags: { ...tags, 'muster-owner': 'team' },
+      tags: { 'muster-owner': 'team' },
     });
-    expect((await (await proxyTo([team])).ask('/api/logs', { method: 'POST' })).status).toBe(status);
+    expect((await (await proxyTo([team])).ask('/api/logs', { method: 'POST' })).status).toBe(503);
   });
 
   test("is the only target of a route to gateway, which never leads back to Muster's", async () => {

@@ -17,7 +17,8 @@ test('leaving is announced on the bus and the direct lane, then the final heartb
   await until('the lane is open', () => agent['shared'].get('lanesOpen') === 1);
   await Promise.all([agent.leave(), agent.leave()]);
   expect(changesOf(bus)).toEqual(['running', 'leaving', 'left']);
-  expect(changesOf(fake)).toEqual(['leaving', 'left']);
+  // The lane may also have carried a first heartbeat, which shows the member's token.
+  expect(changesOf(fake).join()).toMatch(/^(running,)?leaving,left$/);
   expect(bus.beats.at(-1)?.seq).toBe(bus.beats.length);
   await until('the lane ended', () => fake.ends.length > 0);
   expect(fake.ends).toEqual(['left']);

@@ -32,6 +32,7 @@ describe('status', () => {
       ['log', 'committed up to 100, last entry 100, snapshot at 60'],
       ['voters', '3: 2 have to agree, 1 may fail'],
       ['id', 'f0000000-0000-4000-8000-000000000000'],
+      ['state', 'version 1'],
       [''],
       ['COORDINATOR', 'STATE', 'VOTE', 'TERM', 'APPLIED', 'BEHIND', 'SILENT', 'RTT', 'ADDRESS'],
       ['c1', 'leader', 'yes', '7', '100', '–', '–', '–', raft.urls[0]],

@@ -356,7 +356,7 @@ export class Engine {
     const pending: PendingBeat = { acknowledged: deferred<boolean>(), answered: deferred() };
     const limit = this.timers.wakeAfter(SAY_MS_MAX, () => pending.acknowledged.resolve(false));
     this.pendingBeats.set(beat.seq, pending);
-    this.lanes.send(beat);
+    this.router.sendOnLanes(beat);
     const wasAccepted = await pending.acknowledged.promise;
     limit.cancel();
     if (isLast && wasAccepted) await withinMs(pending.answered.promise, LAST_ANSWERS_MS_MAX, { timers: this.timers });

@@ -50,6 +50,14 @@ test('a heartbeat that the bus has taken goes over the direct lanes only if it a
   expect([seqs(carried), lanes]).toEqual([[1, 3], ['bus']]);
 });
 
+test('a heartbeat that the bus confirms after an urgent one does not follow it on the direct lanes', () => {
+  const { router, carried } = routerWith();
+  router.hand(beat(1), 0);
+  router.sendOnLanes(beat(2, { state: 'leaving' }));
+  router.confirmed(1, null, facts);
+  expect(seqs(carried)).toEqual([2]);
+});
+
 test("a heartbeat that the bus has refused goes over the direct lanes, with the main thread's facts", () => {
   const { router, carried, lanes, counts } = routerWith();
   router.hand(beat(1), 0);

@@ -50,6 +50,7 @@ export class HeartbeatRouter {
   private missed: Pick<Beat, 'seq' | 'results'> | undefined;
   /** What the lanes last announced. Only they carry the token, so a change must not wait for their next check. */
   private shown = '';
+  private newestSeqOnLanes = 0;
 
   constructor(private readonly options: HeartbeatRouterOptions) {
     this.confirmMs = Math.min(CONFIRM_MS_MAX, Math.max(CONFIRM_MS_MIN, options.intervalMs / 2));
@@ -75,6 +76,12 @@ export class HeartbeatRouter {
     else this.hand(beat, beat.sentMonoMs);
   }
 
+  /** Sends a heartbeat over the direct lanes, whatever becomes of it on the bus. */
+  sendOnLanes(beat: Beat): void {
+    this.newestSeqOnLanes = Math.max(this.newestSeqOnLanes, beat.seq);
+    this.options.lanes.send(beat);
+  }
+
   /**
    * Handles the main thread's report on the bus; `reason` is null on success. A late report does not change the lane in
    * use.
@@ -89,7 +96,8 @@ export class HeartbeatRouter {
     if (reason !== null) return this.carry(this.withMissed(beat), reason);
     const { lanes, note } = this.options;
     note.note('bus', '', beat);
-    if (!lanes.isOpen) return;
+    // A heartbeat that an urgent one has overtaken is not sent, because it would announce an earlier state.
+    if (!lanes.isOpen || seq < this.newestSeqOnLanes) return;
     const identity = JSON.stringify([beat.incarnation, beat.service, beat.httpUrl, beat.tags]);
     if (identity === this.shown && this.options.timers.nowMs() - lanes.lastAckMs <= LANE_CHECK_MS) return;
     if (!lanes.isOpening) this.shown = identity;
@@ -151,7 +159,7 @@ export class HeartbeatRouter {
       onFailed();
       if (!lanes.isOpening) note.note('none', `${reason ?? 'it could not wait'}; ${lanes.fault}`, beat);
     }
-    lanes.send(beat);
+    this.sendOnLanes(beat);
   }
 
   /** Forgets the heartbeats before `seq`. Answers arrive in order, so those heartbeats no longer matter. */

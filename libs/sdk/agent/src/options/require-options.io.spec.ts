@@ -29,8 +29,8 @@ test.each([
   expect(() => new Agent(options as AgentOptions)).toThrow(message);
 });
 
-test('an agent ignores options that are null, and options that belong to a client', () => {
-  const options: unknown = { ...good, nodeId: null, zone: null, logger: null, timeoutMs: 5 };
+test('an agent ignores options that are undefined, and options that belong to a client', () => {
+  const options: unknown = { ...good, nodeId: undefined, zone: undefined, logger: undefined, timeoutMs: 5 };
   const agent = new Agent(options as AgentOptions);
   agent.stop();
   expect(agent.nodeId).toMatch(/^billing-/);
