@@ -56,6 +56,10 @@ test('a heartbeat that the bus confirms after an urgent one does not follow it o
   router.sendOnLanes(beat(2, { state: 'leaving' }));
   router.confirmed(1, null, facts);
   expect(seqs(carried)).toEqual([2]);
+  // A new incarnation counts from the start.
+  router.hand(beat(1, { incarnation: sampleBeat.incarnation + 1 }), 0);
+  router.confirmed(1, null, facts);
+  expect(seqs(carried)).toEqual([2, 1]);
 });
 
 test("a heartbeat that the bus has refused goes over the direct lanes, with the main thread's facts", () => {

@@ -50,7 +50,7 @@ export class HeartbeatRouter {
   private missed: Pick<Beat, 'seq' | 'results'> | undefined;
   /** What the lanes last announced. Only they carry the token, so a change must not wait for their next check. */
   private shown = '';
-  private newestSeqOnLanes = 0;
+  private lastOnLanes: Pick<Beat, 'incarnation' | 'seq'> | undefined;
 
   constructor(private readonly options: HeartbeatRouterOptions) {
     this.confirmMs = Math.min(CONFIRM_MS_MAX, Math.max(CONFIRM_MS_MIN, options.intervalMs / 2));
@@ -78,7 +78,7 @@ export class HeartbeatRouter {
 
   /** Sends a heartbeat over the direct lanes, whatever becomes of it on the bus. */
   sendOnLanes(beat: Beat): void {
-    this.newestSeqOnLanes = Math.max(this.newestSeqOnLanes, beat.seq);
+    this.lastOnLanes = beat;
     this.options.lanes.send(beat);
   }
 
@@ -97,7 +97,8 @@ export class HeartbeatRouter {
     const { lanes, note } = this.options;
     note.note('bus', '', beat);
     // A heartbeat that an urgent one has overtaken is not sent, because it would announce an earlier state.
-    if (!lanes.isOpen || seq < this.newestSeqOnLanes) return;
+    const isOvertaken = beat.incarnation === this.lastOnLanes?.incarnation && seq < this.lastOnLanes.seq;
+    if (!lanes.isOpen || isOvertaken) return;
     const identity = JSON.stringify([beat.incarnation, beat.service, beat.httpUrl, beat.tags]);
     if (identity === this.shown && this.options.timers.nowMs() - lanes.lastAckMs <= LANE_CHECK_MS) return;
     if (!lanes.isOpening) this.shown = identity;
