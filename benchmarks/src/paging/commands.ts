@@ -2,6 +2,7 @@
 import { type Command, Option } from 'commander';
 import type { BenchReport } from '../report.js';
 import type { OrdinaryOptions } from './ordinary.js';
+import type { TrafficOptions } from './traffic.js';
 import type { WeekBenchOptions } from './week.js';
 
 export function addPagingBenchmarks(
@@ -9,6 +10,7 @@ export function addPagingBenchmarks(
   count: (text: string) => number,
   print: (report: BenchReport, json: boolean | undefined) => void,
 ): void {
+  const countOrNone = (text: string): number => (text === '0' ? 0 : count(text));
   program
     .command('ordinary')
     .description('pages and warnings in ordinary situations, played together with real processes')
@@ -22,6 +24,20 @@ export function addPagingBenchmarks(
     .option('--json', 'machine-readable')
     .action(async (options: OrdinaryOptions & { json?: boolean }) =>
       print(await (await import('./ordinary.js')).ordinary(options), options.json),
+    );
+  program
+    .command('traffic')
+    .description('pages and warnings on real access logs, and how many injected losses and harmless twins are sent')
+    .argument('<files...>', 'reduced logs, as benchmarks/README.md describes them; .gz is unpacked')
+    .option('--speed <times>', 'plays the log so many times as fast', count, 1)
+    .option('--members <n>', 'behind a round-robin balancer', count, 1)
+    .option('--proxy', 'gives all clients one address')
+    .option('--onsets <n>', 'moments at which 20 losses and 6 twins are tried; 0 plays only the log', countOrNone, 20)
+    .option('--seed <n>', 'the same seed gives the same trials', count, 1)
+    .option('--verbose', 'lists each message of the untouched log')
+    .option('--json', 'machine-readable')
+    .action(async (files: string[], options: TrafficOptions & { json?: boolean }) =>
+      print((await import('./traffic.js')).traffic(files, options), options.json),
     );
   program
     .command('week')

@@ -6,6 +6,8 @@ export { crashKnownMs, pairedRuns, settingsOf } from './gossip/with-coordinator.
 export { SeededRandom } from './seeded-random.js';
 export { simulateRollout } from './incidents/rollouts.js';
 export { type IncidentOutcome, largeIncident, simulateIncident } from './incidents/simulate-incident.js';
+export { parseAccessLog, type Seconds } from './traffic/access-log.js';
+export { type LogResult, playLog, type TrialResult } from './traffic/play-log.js';
 export { formatWeekTime, parseWeekTime } from './week/calendar.js';
 export { type MeasuredRates } from './week/rates.js';
 export { type Alert, type Score, scoreOf } from './week/score.js';

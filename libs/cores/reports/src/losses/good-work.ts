@@ -264,9 +264,9 @@ export class GoodWork implements Sibling {
   private judgeAnswers(answers: Answers): boolean {
     const { usual } = this;
     const isSuspect = usual.isLearned && computeRejectedShare(answers, usual) >= REPLACED.share;
-    if (isSuspect) this.rejections ??= new Rejections(usual, this.rejectionRules);
+    if (isSuspect) this.rejections ??= new Rejections(usual);
     const { rejections } = this;
-    const action = rejections?.advance(answers) ?? 'learn';
+    const action = rejections?.advance(answers, this.rejectionRules) ?? 'learn';
     if (action === 'learn') this.learn(rejections?.held ?? answers);
     if (action === 'accept' && rejections !== undefined) usual.restart(rejections.held);
     if (action !== 'hold') this.takeover = undefined;

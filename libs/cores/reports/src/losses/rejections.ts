@@ -49,10 +49,7 @@ export class Rejections {
   private wasTotal = false;
   private isCertain = false;
 
-  constructor(
-    private readonly usual: UsualAnswers,
-    private readonly rules: RejectionRules,
-  ) {
+  constructor(private readonly usual: UsualAnswers) {
     this.stretch = new Stretch(usual);
   }
 
@@ -82,12 +79,12 @@ export class Rejections {
   }
 
   /** Returns what must become of the answers in `held`. They are forgotten at the next call unless they are held. */
-  advance(answers: Answers): Action {
+  advance(answers: Answers, rules: RejectionRules): Action {
     if (this.cycle.lastedMs === 0) this.reset();
     this.take(answers);
     const replacement = weighReplacement(this.held, this.usual);
     this.share = this.measureShare(replacement);
-    const finding = this.isOpen ? this.checkEnd() : this.judge(replacement);
+    const finding = this.isOpen ? this.checkEnd() : this.judge(replacement, rules);
     const isOutage = this.share >= 1 - VANISHED.share;
     const action = this.cycle.advance(finding, answers.ms, isOutage ? Infinity : HARM_ACCEPTED_AFTER_MS);
     this.replacement = action === 'hold' ? replacement : undefined;
@@ -137,21 +134,21 @@ export class Rejections {
     return Math.min(byRejections, Math.max(0, 1 - usual.countGood(answers) / usual.expectGood(answers.ms)));
   }
 
-  private judge(replacement: Replacement): Finding {
+  private judge(replacement: Replacement, rules: RejectionRules): Finding {
     const { held, usual } = this;
     if (computeRejectedShare(held, usual) < REPLACED.share) return this.endAsUsual();
     if (this.hasStopped(REPLACED.share)) return 'explained';
     if (held.ms >= REPLACED.heldMs && !replacement.hasGrown) return this.endAsUsual();
     // This is asked from the start, because the answer takes some time.
-    const mayHaveMoved = replacement.hasGrown && this.isRedirect && this.rules.hasMoved(replacement.rejected / held.ms);
+    const mayHaveMoved = replacement.hasGrown && this.isRedirect && rules.hasMoved(replacement.rejected / held.ms);
     if (mayHaveMoved) return held.ms >= UNUSED.movedMs ? 'usual' : 'doubtful';
     if (held.ms < VANISHED.successesMs) return 'doubtful';
     // Rejections that replace good work keep their share when the traffic changes. Those of a scanner keep their rate.
     const isInDip = this.hasSameRate() && this.heldShare >= (1 + REPLACED.sameRate) * this.additional.share;
-    const isKnownAsAdditional = isInDip || this.rules.areAdditional(replacement.rejected / held.ms);
+    const isKnownAsAdditional = isInDip || rules.areAdditional(replacement.rejected / held.ms);
     if (isKnownAsAdditional && !replacement.isTotal) return this.restartTest();
     const isReplaced = replacement.isTotal || replacement.isRetried || replacement.evidence >= this.evidenceMin;
-    if (isReplaced && replacement.hasGrown && this.isStillReplaced()) return this.judgeSize(replacement);
+    if (isReplaced && replacement.hasGrown && this.isStillReplaced()) return this.judgeSize(replacement, rules);
     return this.judgeAsAdditional(replacement);
   }
 
@@ -181,7 +178,7 @@ export class Rejections {
     return rejected > 0 && (isTotal || isRetried || evidence > 0 || this.usual.countGood(latest) === 0);
   }
 
-  private judgeSize({ rejected, isTotal, variation }: Replacement): Finding {
+  private judgeSize({ rejected, isTotal, variation }: Replacement, rules: RejectionRules): Finding {
     const { held, stretch, usual } = this;
     // Traffic that has lately varied may dip as far by itself, so a small loss must then outlast such a dip.
     const isWithinVariation = this.share < Math.min(REPLACED.familiarShare, 2 * variation);
@@ -189,7 +186,7 @@ export class Rejections {
     // The first answers may be from before the onset, so those since the last change may show a total loss sooner.
     const latest = stretch.sumLatest(VANISHED.successesMs, 0);
     const isTotalLately = latest.ms >= VANISHED.successesMs && weighReplacement(latest, usual).isTotal;
-    const partMs = this.share < REPLACED.familiarShare ? REPLACED.doubtfulMs : this.rules.partMs;
+    const partMs = this.share < REPLACED.familiarShare ? REPLACED.doubtfulMs : rules.partMs;
     // Rejections that have kept their share through a burst have been this same loss all along.
     const lastedMs = held.ms + (this.hasSameShare() ? this.additionalMs : 0);
     const hasLasted = isTotal || isTotalLately || (lastedMs >= partMs && this.reportCount >= REPLACED.reports);

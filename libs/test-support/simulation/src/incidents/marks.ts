@@ -6,7 +6,7 @@ import type { Process } from './process.js';
 type Marked = Pick<Process, 'record'>;
 
 export class Marks {
-  private readonly histories = new WeakMap<Marked, ResultHistory>();
+  private readonly histories = new Map<Marked, ResultHistory>();
 
   take(
     process: Marked,
