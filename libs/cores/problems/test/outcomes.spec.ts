@@ -33,11 +33,10 @@ describe('successes that vanish', () => {
   );
 
   test.each<[string, Rates, Record<string, Rates>, string]>([
-    ['is removed', { 200: 3 }, { 'POST /b': {}, [NO_ROUTE]: { 404: 3 } }, 'critical: shop: POST /b returns 404'],
     [
       'is refused by a middleware',
       { 200: 3 },
-      { 'POST /b': {}, 'POST /*': { 401: 3 } },
+      { 'POST /b': {}, 'POST /b/*': { 401: 3 } },
       'critical: shop: POST /b returns 401',
     ],
     ['used to redirect', { 303: 3 }, { 'POST /b': { 401: 3 } }, 'critical: shop: POST /b returns 401'],
@@ -47,6 +46,36 @@ describe('successes that vanish', () => {
     world.change('shop', after);
     world.run(30);
     expect(titles(world)).toEqual([title]);
+  });
+
+  test('missing successes are found on a route that a new process lacks', () => {
+    const world = shop({ 'GET /a': { 200: 20 }, 'POST /b': { 200: 3 } }, 600);
+    world.restart('shop');
+    world.change('shop', { 'POST /b': {}, [NO_ROUTE]: { 404: 3 } });
+    world.run(30);
+    expect(titles(world)).toEqual(['critical: shop: POST /b returns 404']);
+  });
+
+  test.each<[string, Record<string, Rates>]>([
+    ['requests for unknown paths', { [NO_ROUTE]: { 404: 3 } }],
+    ['redirects of another path', { 'GET /old/*': { 302: 3 } }],
+  ])('a route that is idle for a minute is not blamed for as many %s', (_, strays) => {
+    const world = shop({ 'GET /a': { 200: 60 }, 'POST /b': { 200: 3 } }, 600);
+    world.change('shop', { 'POST /b': {}, ...strays });
+    world.run(60);
+    world.change('shop', { 'POST /b': { 200: 3 } });
+    world.run(120, 5);
+    expect(world.sent).toEqual([]);
+  });
+
+  test('a change of the commonest status is no news', () => {
+    const world = shop({ 'GET /a': { 200: 20 }, 'POST /b': { 200: 3 } });
+    for (const status of [404, 403, 429, 404]) {
+      world.change('shop', { 'POST /b': { [status]: 3 } });
+      world.run(120, 2);
+      expect(titles(world)).toEqual([`critical: shop: POST /b returns ${status}`]);
+    }
+    expect(world.sent).toEqual(['opened service/shop']);
   });
 
   test.each<[string, Record<string, Rates>]>([
@@ -93,6 +122,7 @@ describe('successes that vanish', () => {
     world.run(HOUR, 100);
     world.change('shop', { 'POST /b': { 200: 2 } });
     world.run(900, 30);
+    world.restart('shop');
     world.change('shop', { 'POST /b': {}, [NO_ROUTE]: { 404: 2 } });
     world.run(60, 5);
     expect(titles(world)).toEqual(['critical: shop: POST /b returns 404']);

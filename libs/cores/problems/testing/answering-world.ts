@@ -52,6 +52,7 @@ export class AnsweringWorld extends World {
   /** Gives further results that the member of a service reports in that second. */
   moreResults: (second: number, service: string) => Partial<Results> = () => ({});
   private readonly counters = new Map<string, Counter>();
+  private readonly restartedAt = new Map<string, number>();
   private second = 0;
   private seed = 1;
 
@@ -67,12 +68,24 @@ export class AnsweringWorld extends World {
     Object.assign(this.rates[service]!, rates);
   }
 
+  /** Replaces the process of a service by a new one. */
+  restart(service: string): void {
+    const { nodeId, incarnation } = this.members.get(`${service}-1`)!;
+    this.set(nodeId, 'HEALTHY', '', { incarnation: incarnation + 1 });
+    for (const name of Object.keys(this.rates[service]!)) this.counters.delete(service + name);
+    this.restartedAt.set(service, this.second);
+  }
+
   /** Advances virtual time. Each member sends one heartbeat in each step. */
   override run(seconds: number, stepSeconds = 1): void {
     for (let passed = 0; passed < seconds; passed += stepSeconds) {
       this.second += stepSeconds;
-      for (const service of Object.keys(this.rates))
-        this.report(`${service}-1`, { intervalMs: 1000 * stepSeconds, results: this.resultsOf(service, stepSeconds) });
+      for (const service of Object.keys(this.rates)) {
+        const restartedAt = this.restartedAt.get(service);
+        const age = restartedAt === undefined ? {} : { seq: Math.ceil((this.second - restartedAt) / stepSeconds) };
+        const results = this.resultsOf(service, stepSeconds);
+        this.report(`${service}-1`, { ...age, intervalMs: 1000 * stepSeconds, results });
+      }
       super.run(stepSeconds, stepSeconds);
     }
   }

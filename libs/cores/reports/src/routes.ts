@@ -24,4 +24,10 @@ export const isInTotals = (route: string): boolean => !isJob(route) && !route.st
  */
 export const isTarget = (name: string): boolean => /^[a-z-]+:\/\/|^other targets$/.test(name);
 
+/**
+ * Returns the method and the first segment of a route's path, such as `GET /orders`. A request that is answered before it
+ * reaches its route is counted under a name that begins in the same way.
+ */
+export const findRouteStart = (route: string): string => /^\S+ (?:\/api|\/v\d+)*\/?[^/]*/.exec(route)?.[0] ?? route;
+
 export const isRequest = (name: string): boolean => !isHandler(name) && !isJob(name) && !isTarget(name);

@@ -2,6 +2,7 @@
  * Compares the current verdict on a problem with what one receiver was last told, and finds what is new to that
  * receiver. `decision.ts` decides from the result whether a message is sent.
  */
+import { toReleasedFault } from '../input/fault.js';
 import { buildRepairConditionId } from '../state/conditions.js';
 import type { LastSent } from '../state/last-sent.js';
 import { findLeadingRepair, type Verdict, type VerdictSymptom } from '../state/verdict.js';
@@ -79,13 +80,24 @@ function listNewRepairs(pair: VerdictPair): string[] {
   if (areAllErrorsKnown(pair) || isFirstExplanation(pair)) return [];
   const { current, lastSent } = pair;
   const isSentFaultRepaired = hasLeadingFaultEnded(pair);
+  const flipped = isStatusFlipped(pair) ? findLeadingRepair(current) : undefined;
   const newRepairs = current.repairs.filter((repair) => {
+    if (repair === flipped) return false;
     const conditionId = buildRepairConditionId(repair);
     const isBack = isSentFaultRepaired && !lastSent.repairs.includes(repair) && !hasEnded(conditionId, current);
     return isBack || isNews(conditionId, pair);
   });
   return newRepairs.map(buildRepairConditionId);
 }
+
+/**
+ * True if the receiver knows that this work is rejected, and at most the commonest status has changed. That is no news,
+ * because two statuses of similar number take turns at being the commonest.
+ */
+const isStatusFlipped = (pair: VerdictPair): boolean =>
+  toReleasedFault(pair.current.fault) === 'rejected' &&
+  pair.lastSent.releasedFaults.includes('rejected') &&
+  !hasNewSymptom(pair);
 
 /**
  * Lists the condition ids of new symptoms whose cause has no known repair. Such symptoms suggest a second fault,

@@ -307,6 +307,7 @@ export class Baselines {
       histograms: new Map(),
       reportedUpMs: { errors: -1, flows: -1 },
     };
+    if (isSeenFromStart) source.baselines.outcomes.noteStart(nowMs);
     source.baselines.configure(incarnation, tags[SLOWDOWNS_TAG], observesOwnTime);
     source.baselines.flows.noteProcess(incarnation, [tags['version'], releaseIn(tags)].join());
     this.processes.set(nodeId, source);

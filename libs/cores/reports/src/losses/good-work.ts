@@ -40,6 +40,8 @@ export interface Company {
   /** This is the time for which the service has had work. */
   readonly workedMs: number;
   listSiblings(): readonly GoodWork[];
+  /** True if a process of the service has started within this time, and so may have come without a route. */
+  hasStartedWithin(ms: number): boolean;
 }
 
 export class GoodWork implements Sibling {
@@ -187,7 +189,14 @@ export class GoodWork implements Sibling {
     return 'explained';
   }
 
+  /**
+   * Requests that reached no route count against this one only with evidence that they were meant for it: their paths
+   * begin like its own, or a process has started just before. Otherwise the route is only idle, as between two visits.
+   */
   private isReplacedByStrays({ ms }: Readonly<Arrivals>): boolean {
+    const isMeant =
+      this.gap.onOwnPath >= this.gap.stray / 2 || this.company?.hasStartedWithin(ms + VANISHED.replacedWithinMs);
+    if (!isMeant) return false;
     const [added, expected] = [this.countAddedStrays(), this.usual.expectGood(ms)];
     // Strays that far outnumber the requests of this route must come from some other traffic.
     const isAboutAsMany = added >= Math.max(SHARE_COUNT.least, expected / 2) && !isFarBelow(expected, added);

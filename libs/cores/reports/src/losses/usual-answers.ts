@@ -4,13 +4,16 @@ import { HALF_LIFE_MS, LATELY, RATE_KNOWN_MS } from '../policy.js';
 
 /**
  * Counts how requests or messages were answered in `ms` milliseconds. An error reply counts as refused. `stray` counts
- * the redirects and refusals of the whole service that belong to no working route, such as those of a middleware that
- * answers before a route is chosen.
+ * the requests that reached no route: the service's 404s for unknown paths, and what a middleware has answered on this
+ * route's path.
  */
 export type AnswerCounts = Record<'ms' | 'succeeded' | 'redirected' | 'refused' | 'failed' | 'stray', number>;
 
-/** `ofService` counts the work of the whole service that has ended well in the same time. */
-export type Answers = AnswerCounts & { ofService: number };
+/**
+ * `ofService` counts the work of the whole service that has ended well in the same time. `onOwnPath` counts the strays
+ * whose paths begin like that of the route.
+ */
+export type Answers = AnswerCounts & Record<'ofService' | 'onOwnPath', number>;
 
 const createCounts = (): AnswerCounts => ({ ms: 0, succeeded: 0, redirected: 0, refused: 0, failed: 0, stray: 0 });
 
@@ -22,6 +25,7 @@ export const createAnswers = (): Answers => ({
   failed: 0,
   stray: 0,
   ofService: 0,
+  onOwnPath: 0,
 });
 
 /** This is `addFading` with the fields written out, because it runs for every series in every step. */
@@ -37,6 +41,7 @@ function addCounts(sum: AnswerCounts, added: AnswerCounts, keptShare: number): v
 function addAnswers(sum: Answers, added: Answers, keptShare = 1): void {
   addCounts(sum, added, keptShare);
   sum.ofService = keptShare * sum.ofService + added.ofService;
+  sum.onOwnPath = keptShare * sum.onOwnPath + added.onOwnPath;
 }
 
 export function sumAnswers(steps: readonly Answers[]): Answers {

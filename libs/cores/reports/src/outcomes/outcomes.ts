@@ -120,10 +120,10 @@ export class Outcomes {
   }
 
   /** Judges the work that was counted in the last step. Returns true if some trouble has just been accepted as usual. */
-  advance(ofStep: Pick<Answers, 'ms' | 'stray' | 'ofService'>, company?: Company): boolean {
-    const { ms, stray, ofService } = ofStep;
+  advance(ofStep: Pick<Answers, 'ms' | 'stray' | 'onOwnPath' | 'ofService'>, company?: Company): boolean {
+    const { ms, stray, onOwnPath, ofService } = ofStep;
     const { succeeded, redirected, refused, failed } = this.step;
-    const step = { ms, succeeded, redirected, refused, failed, stray, ofService };
+    const step = { ms, succeeded, redirected, refused, failed, stray, ofService, onOwnPath };
     this.step.succeeded = this.step.redirected = this.step.refused = this.step.failed = 0;
     const isLossAccepted = this.goodWork?.advance(step, company) === true;
     // Refused requests are not counted here, because a scanner's many refused requests would lower

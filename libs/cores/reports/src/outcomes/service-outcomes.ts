@@ -10,7 +10,7 @@ import type { Company, GoodWork } from '../losses/good-work.js';
 import type { Rejection } from '../losses/loss.js';
 import { Traffic, type TrafficState } from '../losses/traffic.js';
 import { FAILURES_MIN, OUTAGE_SHARE } from '../policy.js';
-import { isRequest } from '../routes.js';
+import { findRouteStart, isRequest } from '../routes.js';
 import { ALL_ROUTES } from '../version-test.js';
 import { FailureShare, type FailureState } from './failure-share.js';
 import { copyFailureState, type Ended, Outcomes, type StoredOutcomes } from './outcomes.js';
@@ -26,7 +26,7 @@ interface NamedOutcomes {
   readonly outcomes: Outcomes;
 }
 
-type Step = Record<'ms' | 'count' | 'stray' | 'additional' | 'externalCalls' | 'failedExternalCalls', number>;
+type Step = Record<'ms' | 'count' | 'unmatched' | 'additional' | 'externalCalls' | 'failedExternalCalls', number>;
 
 /** An agent that has reached its limit of targets counts the calls to all further targets under this name. */
 export const OTHER_TARGETS = 'other targets';
@@ -34,7 +34,14 @@ const STEP_MS = 1900;
 const NOT_FOUND = 404;
 
 const isRedirection = (status: number): boolean => status < 400;
-const createStep = (): Step => ({ ms: 0, count: 0, stray: 0, additional: 0, externalCalls: 0, failedExternalCalls: 0 });
+const createStep = (): Step => ({
+  ms: 0,
+  count: 0,
+  unmatched: 0,
+  additional: 0,
+  externalCalls: 0,
+  failedExternalCalls: 0,
+});
 
 export class ServiceOutcomes implements Company {
   /**
@@ -58,6 +65,9 @@ export class ServiceOutcomes implements Company {
    */
   private readonly countByStatus = new Map<number, number>();
   private step = createStep();
+  /** Counts the step's answers of routes that have never succeeded, such as those of a middleware, by `findRouteStart`. */
+  private readonly unroutedByStart = new Map<string, number>();
+  private startedAtMs = -Infinity;
   private beatAtMs = Infinity;
   private stepAtMs = Infinity;
 
@@ -97,16 +107,24 @@ export class ServiceOutcomes implements Company {
     return [...this.series.values()].flatMap(({ outcomes }) => outcomes.goodWork ?? []);
   }
 
+  noteStart(nowMs: number): void {
+    this.startedAtMs = nowMs;
+  }
+
+  hasStartedWithin(ms: number): boolean {
+    return this.beatAtMs - this.startedAtMs <= ms;
+  }
+
   takeTotals(ended: Ended, unmatched: number): void {
     this.all.take(ended);
     this.step.count += ended.count;
-    this.step.stray += unmatched;
+    this.step.unmatched += unmatched;
     // Scanners ask for unknown paths every day, so those count only where they replace all work of a route or service.
     this.step.additional += unmatched;
     this.noteStatus(NOT_FOUND, unmatched);
   }
 
-  takeHistogram({ outcomes }: NamedOutcomes, ended: Ended, status: number | undefined): void {
+  takeHistogram({ name, outcomes }: NamedOutcomes, ended: Ended, status: number | undefined): void {
     outcomes.take(ended);
     if (status === undefined) return;
     const { goodWork } = outcomes;
@@ -114,7 +132,8 @@ export class ServiceOutcomes implements Company {
     else if (goodWork !== undefined) goodWork.redirect = status;
     const rejected = ended.redirected + ended.refused;
     const onlyEverRejects = rejected === ended.count && goodWork?.usual.counts.succeeded === 0;
-    if (onlyEverRejects) this.step.stray += rejected;
+    const start = findRouteStart(name);
+    if (onlyEverRejects) this.unroutedByStart.set(start, (this.unroutedByStart.get(start) ?? 0) + rejected);
     if (goodWork?.hasAdditionalRejections) this.step.additional += rejected;
     this.noteStatus(status, rejected);
   }
@@ -148,12 +167,15 @@ export class ServiceOutcomes implements Company {
   }
 
   private judgeStep(step: Step, nowMs: number): void {
-    const { countByStatus } = this;
+    const { countByStatus, unroutedByStart } = this;
     this.traffic.advance(step.count, step.ms, Math.max(step.ms, nowMs - this.stepAtMs));
     this.noteAdditional(step);
-    const ofRoutes = { ms: step.ms, stray: step.stray, ofService: this.all.demandInStep };
-    // Only a request can be answered before it reaches its route.
-    const ofOthers = { ...ofRoutes, stray: 0 };
+    const ofOthers = { ms: step.ms, stray: 0, onOwnPath: 0, ofService: this.all.demandInStep };
+    const hasStrays = step.unmatched > 0 || unroutedByStart.size > 0;
+    const addStrays = (route: string): typeof ofOthers => {
+      const onOwnPath = unroutedByStart.size === 0 ? 0 : (unroutedByStart.get(findRouteStart(route)) ?? 0);
+      return { ...ofOthers, stray: step.unmatched + onOwnPath, onOwnPath };
+    };
     if (this.workedMs > 0 || step.count > 0) this.workedMs += step.ms;
     const isAcceptedForService = this.all.advance({ ...ofOthers, ofService: 0 });
     const isAcceptedForHosts = this.hosts.advance(step.externalCalls, step.failedExternalCalls, step.ms);
@@ -161,12 +183,17 @@ export class ServiceOutcomes implements Company {
     const unusual: NamedOutcomes[] = [];
     for (const series of this.series.values()) {
       const { outcomes } = series;
-      const isAccepted = outcomes.advance(step.stray > 0 && !isRequest(series.name) ? ofOthers : ofRoutes, this);
+      // Only a request can be answered before it reaches its route.
+      const isAccepted = outcomes.advance(
+        hasStrays && isRequest(series.name) ? addStrays(series.name) : ofOthers,
+        this,
+      );
       if (isAccepted) this.acceptedAtMs = nowMs;
       const { failures, failedWork, goodWork } = outcomes;
       if (failures.rise ?? failedWork ?? goodWork?.rejection ?? goodWork?.absent) unusual.push(series);
     }
     this.unusual = unusual;
+    unroutedByStart.clear();
     for (const [status, count] of countByStatus)
       countByStatus.set(status, count * computeKeptShare(step.ms, WINDOW_MS));
   }
