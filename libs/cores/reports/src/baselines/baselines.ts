@@ -279,13 +279,11 @@ export class Baselines {
    * only if the limit on processes leaves room.
    */
   private findOrAddProcess(beat: Beat, knownMs: number, nowMs: number): Process | undefined {
-    const { nodeId, incarnation, service, tags, results } = beat;
+    const { nodeId, incarnation, service, tags } = beat;
     const known = this.processes.get(nodeId);
     if (known?.incarnation === incarnation) return known;
-    const { usage, durations, errors, flows, backlogs, jobs } = results ?? {};
-    const hasMeasurements = (usage ?? durations ?? errors ?? flows ?? backlogs ?? jobs) !== undefined;
     const hasRoom = known !== undefined || this.processes.size < BASELINE_LIMITS.processes;
-    if (!hasMeasurements) return undefined;
+    if (!hasMeasurements(beat)) return undefined;
     if (!hasRoom) {
       const hasMeasuredProcess = nowMs - (this.services.get(service)?.ranAtMs ?? -Infinity) <= HISTOGRAM_ROUND_MS;
       this.refuse(hasMeasuredProcess ? 'baseline-processes' : 'baseline-services', service);
@@ -475,4 +473,9 @@ function takeOutcomes(source: Process, { results, state, mainLagMs, intervalMs }
   outcomes.takeTotals(ended, computeIncrease(results.unmatched, last.unmatched));
   outcomes.takeErrors(results);
   if (state === 'running') outcomes.advance(nowMs, intervalMs);
+}
+
+function hasMeasurements({ results }: Beat): boolean {
+  const { usage, durations, errors, flows, backlogs, jobs } = results ?? {};
+  return (usage ?? durations ?? errors ?? flows ?? backlogs ?? jobs) !== undefined;
 }
