@@ -41,9 +41,12 @@ export function urlsFor(
   );
 }
 
+/** Splits a list as people write it: with commas or spaces, and with or without quotes. */
+export const splitUrls = (text: string): string[] => text.split(/[\s,"']+/).filter((url) => url !== '');
+
 /** Drops a `dns+` prefix: any one of the name's addresses can answer for the cluster. */
 function urlsIn({ env }: Pick<CliContext, 'env'>, variable: string): readonly string[] {
-  const args = (variableOf(env, variable) ?? '').split(/[\s,"']+/).filter((arg) => arg !== '');
+  const args = splitUrls(variableOf(env, variable) ?? '');
   return args.map((arg) => usableUrl(withScheme(arg.replace(/^dns\+/, '')), variable));
 }
 

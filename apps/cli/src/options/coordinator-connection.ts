@@ -9,7 +9,7 @@ import { CliError, EXIT } from '../exit-codes.js';
 import { COORDINATOR_COUNT, coordinatorUrlsAt } from '../local-cluster/cluster-plan.js';
 import { SERVER_PORT, serverAt } from '../local-cluster/running-servers.js';
 import { findHome, readState, stateFileOf } from '../local-cluster/state-file.js';
-import { usableUrl } from './cluster-urls.js';
+import { splitUrls, usableUrl } from './cluster-urls.js';
 import { givenToken } from './credentials.js';
 import { localTokenFile } from './local-token.js';
 
@@ -53,7 +53,7 @@ export function coordinatorsOf(
 }
 
 function urlsIn(text: string, source: string): readonly string[] {
-  const given = text.split(/[\s,"']+/).filter((url) => url !== '');
+  const given = splitUrls(text);
   const urls = source === 'MUSTER_URL' ? given.map(withScheme) : given;
   for (const url of urls) usableUrl(url.replace(/^dns\+/, ''), source);
   return urls;

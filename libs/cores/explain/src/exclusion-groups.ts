@@ -1,6 +1,6 @@
 /** Sums up the excluded members for `muster doctor` and the page: one message for all that share a reason. */
 import type { Exclusion, MemberRecord } from '@muster/contracts';
-import { exclusionRemedy } from './exclusions.js';
+import { exclusionRemedy, formatWithheld } from './exclusions.js';
 import { formatNames, plain } from './format.js';
 
 export interface ExclusionGroup {
@@ -26,7 +26,7 @@ export function exclusionGroupsOf(members: readonly Listed[], onlyService?: stri
   return groups.map((group) => {
     const [{ nodeId, excluded }] = group;
     const subject = formatNames(group.map((member) => member.nodeId));
-    const lacks = `no requests${excluded.cause === 'environment' ? ' or leases' : ''}`;
+    const lacks = formatWithheld(excluded);
     const text =
       group.length === 1
         ? `${subject} gets ${lacks}: ${excluded.detail}`

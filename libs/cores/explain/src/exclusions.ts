@@ -3,8 +3,11 @@ import type { Exclusion } from '@muster/contracts';
 import { asCommand } from './advice.js';
 import { plain, withStop } from './format.js';
 
-export const exclusionSentence = ({ cause, detail }: Exclusion): string =>
-  `It gets no requests${cause === 'environment' ? ' or leases' : ''}: ${withStop(plain(detail))}`;
+export const formatWithheld = ({ cause }: Exclusion): string =>
+  cause === 'environment' ? 'no requests or leases' : 'no requests';
+
+export const exclusionSentence = (exclusion: Exclusion): string =>
+  `It gets ${formatWithheld(exclusion)}: ${withStop(plain(exclusion.detail))}`;
 
 /** `adopt`: the command that adopts the member. Omit it where a button does that. */
 export function exclusionRemedy({ cause }: Exclusion, adopt?: string): string {

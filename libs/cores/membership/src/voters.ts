@@ -14,7 +14,7 @@ export interface VoterCount {
 }
 
 /** Limits for a status without the leader's verdict, as while there is no quorum. */
-const OLDER = { silentMs: 2000, lagMax: 100 };
+const WITHOUT_VERDICT = { silentMs: 2000, lagMax: 100 };
 const SILENT: Hindrance = { kind: 'silent' };
 
 /** `unreachable`: voters that the caller itself has found to be away, which the leader may not have noticed yet. */
@@ -38,8 +38,8 @@ export function hindranceOf(peer: RaftPeer, status: RaftStatus): Hindrance | nul
   // Followers have contact with each other only during an election, so silence between them means nothing.
   const isContactExpected = state === 'leader' || !hasQuorum;
   if (peer.silentMs === null) return isContactExpected ? SILENT : null;
-  if (peer.silentMs >= OLDER.silentMs && (isContactExpected || peer.nodeId === leaderId)) return SILENT;
-  return peer.matchIndex !== null && lastIndex - peer.matchIndex > OLDER.lagMax ? { kind: 'behind' } : null;
+  if (peer.silentMs >= WITHOUT_VERDICT.silentMs && (isContactExpected || peer.nodeId === leaderId)) return SILENT;
+  return peer.matchIndex !== null && lastIndex - peer.matchIndex > WITHOUT_VERDICT.lagMax ? { kind: 'behind' } : null;
 }
 
 /** Why the coordinator with this status does not count itself; null if it does. */
