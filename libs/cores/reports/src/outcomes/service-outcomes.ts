@@ -132,8 +132,10 @@ export class ServiceOutcomes implements Company {
     else if (goodWork !== undefined) goodWork.redirect = status;
     const rejected = ended.redirected + ended.refused;
     const onlyEverRejects = rejected === ended.count && goodWork?.usual.counts.succeeded === 0;
-    const start = findRouteStart(name);
-    if (onlyEverRejects) this.unroutedByStart.set(start, (this.unroutedByStart.get(start) ?? 0) + rejected);
+    if (onlyEverRejects) {
+      const start = findRouteStart(name);
+      this.unroutedByStart.set(start, (this.unroutedByStart.get(start) ?? 0) + rejected);
+    }
     if (goodWork?.hasAdditionalRejections) this.step.additional += rejected;
     this.noteStatus(status, rejected);
   }
