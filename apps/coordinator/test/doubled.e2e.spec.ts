@@ -46,8 +46,13 @@ test('two processes with one node id are seen as two, and when the newer one lea
   const { httpUrl } = await member();
   expect(httpUrl).not.toBe(first.httpUrl);
   expect(doubled).toMatchObject({ older: { httpUrl: first.httpUrl }, newer: { httpUrl } });
-  const { events } = await get<{ events: { data: { update?: string } }[] }>('/cluster/events?format=json&since=0');
-  expect(events.flatMap(({ data }) => data.update ?? [])).toEqual([doubled?.detail]);
+  const listUpdates = async (): Promise<string[]> => {
+    const { events } = await get<{ events: { data: { update?: string } }[] }>('/cluster/events?format=json&since=0');
+    return events.flatMap(({ data }) => data.update ?? []);
+  };
+  // The event follows what the coordinator has seen, because it must be agreed first.
+  const updates = await eventually('the event is listed', listUpdates, ({ length }) => length > 0, SECONDS_MS_MAX);
+  expect(updates).toEqual([doubled?.detail]);
   expect(await (await fetch(`${url}/metrics`)).text()).toMatch(/^cluster_node_ids_doubled_total(\{.*\})? 1$/m);
   expect(group.seats[0]?.output).toContain(doubled?.detail);
 
