@@ -13,7 +13,7 @@ const WITHIN_LAYER = {
   spans: ['counting'],
   history: ['membership'],
   checks: ['membership'],
-  reports: ['explain', 'membership'],
+  reports: ['counting', 'explain', 'membership'],
   charts: ['membership', 'reports'],
   problems: ['explain', 'membership', 'reports'],
   'backend-membership': ['cluster-api'],

@@ -32,6 +32,8 @@ import {
   DIGEST_LENGTH,
   FAILING_ROUTES_MAX,
   HISTOGRAMS_MAX,
+  HURT_CLIENTS_MAX,
+  hurtClientsSchema,
   histogramSchema,
   nearLimitSchema,
   routeReportSchema,
@@ -108,6 +110,8 @@ export const resultsSchema = z.object({
   unmatched: count.optional(),
   /** The routes that have failed recently. Absent: none. */
   routes: z.array(routeReportSchema).max(FAILING_ROUTES_MAX).optional(),
+  /** Failures first, and the others in turn. Absent: none, or clients are not told apart. */
+  hurt: z.array(hurtClientsSchema).max(HURT_CLIENTS_MAX).optional(),
   /** Routes and handlers whose work has been under way for over 3 s. Absent: none. */
   waiting: z.array(waitingSchema).max(WAITING_ROUTES_MAX).optional(),
   /** Failing critical checks, each with the call on which it fails. Absent: none is known. */

@@ -11,6 +11,7 @@ export const TRAFFIC_WINDOW_MS = 10_000;
 /** Targets in one heartbeat. PostgreSQL and Kafka come first, then failing ones, then the busiest. */
 export const CALL_TARGETS_MAX = 32;
 export const FAILING_ROUTES_MAX = 8;
+export const HURT_CLIENTS_MAX = 8;
 export const WAITING_ROUTES_MAX = 3;
 export const TARGET_LENGTH_MAX = 280;
 export const ROUTE_LENGTH_MAX = 200;
@@ -219,6 +220,19 @@ export const routeReportSchema = z.object({
 });
 export type RouteReport = z.infer<typeof routeReportSchema>;
 
+/** The clients whose work on one route has not ended well, since the previous such entry. */
+export const hurtClientsSchema = z.object({
+  /** The name of the route's histogram. Empty: the requests have reached no route. */
+  of: z.string().max(TARGET_LENGTH_MAX),
+  /** `failed`, `refused` or `redirected`; more may be added. */
+  outcome: z.string().min(1).max(32),
+  /** The pieces of work that the sketch covers. Work whose client is not known is left out. */
+  n: count,
+  /** The registers of a HyperLogLog that are in use, each as two digits of base64url: 7 bits of index, and 5 of value. */
+  sketch: z.string().max(256),
+});
+export type HurtClients = z.infer<typeof hurtClientsSchema>;
+
 export const waitingSchema = z.object({
   route: routeReportSchema.shape.route,
   via: failuresSchema.shape.via,
@@ -261,6 +275,8 @@ export const histogramSchema = z.object({
   refused: count.optional(),
   /** The status of most recent redirects and refusals. */
   status: z.int().min(300).max(499).optional(),
+  /** About how many clients this process has served here in the last 15 to 30 minutes of use. Absent: not known. */
+  clients: count.optional(),
   /** Work that is in no bucket: failures other than timeouts, long polls, and transfers that a client paces. */
   untimed: count.optional(),
   /** Only for work: the part of `ms` in which the event loop was busy, with this or any other work. Absent: 0. */

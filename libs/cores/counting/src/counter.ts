@@ -25,7 +25,7 @@ export interface Observed {
 
 export type CountedResults = Pick<
   Results,
-  'routes' | 'waiting' | 'failedChecks' | 'durations' | 'calls' | 'errors' | 'flows'
+  'routes' | 'waiting' | 'failedChecks' | 'durations' | 'calls' | 'errors' | 'flows' | 'hurt'
 >;
 
 export class Counter {
@@ -50,6 +50,7 @@ export class Counter {
       waiting: waiting.map((work) => withReportedVia(work, calls)),
       failedChecks: failedChecks.map((check) => withReportedVia(check, calls)).filter(({ via }) => via),
       durations: [...this.routes.durations.take(nowMs), ...callDurations],
+      hurt: this.routes.hurt.take(this.routes.show),
       calls,
     };
     const errors = this.errors.take(nowMs, this.routes.show);

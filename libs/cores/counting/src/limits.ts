@@ -15,6 +15,7 @@ export const FAILING_ROUTES_MAX: typeof Contracts.FAILING_ROUTES_MAX = 8;
 export const FLOW_INPUTS_MAX: typeof Contracts.FLOW_INPUTS_MAX = 24;
 export const FLOW_OUTPUTS_MAX: typeof Contracts.FLOW_OUTPUTS_MAX = 32;
 export const HISTOGRAMS_MAX: typeof Contracts.HISTOGRAMS_MAX = 32;
+export const HURT_CLIENTS_MAX: typeof Contracts.HURT_CLIENTS_MAX = 8;
 export const OPERATIONS_MAX: typeof Contracts.OPERATIONS_MAX = 9;
 export const ROUTE_LENGTH_MAX: typeof Contracts.ROUTE_LENGTH_MAX = 200;
 export const TOPIC_LENGTH_MAX: typeof Contracts.TOPIC_LENGTH_MAX = 249;

@@ -1,5 +1,6 @@
 /** Sums up the durations of one route, handler, job or target since the start of the process. */
 import type { Histogram as Encoded } from '@muster/contracts';
+import { RecentClients } from '../clients/recent-clients.js';
 import { BUCKETS, USES_MAX } from '../limits.js';
 import { Statuses } from './statuses.js';
 
@@ -55,6 +56,7 @@ export class Histogram {
   /** The mean of the recent durations that were not slow. */
   private usualMs = 0;
   private uses: UseTotals[] | undefined;
+  private served: RecentClients | undefined;
 
   add(durationMs: number, hasFailed = false): void {
     const { firstMs, perDoubling, count } = BUCKETS;
@@ -82,6 +84,10 @@ export class Histogram {
     for (const use of work.uses) addUse(this.uses, use, nowMs);
   }
 
+  addServed(client: number, nowMs: number): void {
+    (this.served ??= new RecentClients(nowMs)).add(client, nowMs);
+  }
+
   /** Adds work that has measured its own times, and that always calls the same targets. */
   addMeasured({ ms, busyMs, calls }: MeasuredWork, hasFailed: boolean): void {
     this.isChanged = true;
@@ -102,7 +108,7 @@ export class Histogram {
   }
 
   encode(of: string): Encoded {
-    const { counts, failed, untimed, busyMs, uses, statuses } = this;
+    const { counts, failed, untimed, busyMs, uses, statuses, served } = this;
     const from = Math.max(0, counts.findIndex(Boolean));
     this.isChanged = false;
     return {
@@ -112,6 +118,7 @@ export class Histogram {
       n: counts.slice(from, counts.findLastIndex(Boolean) + 1).join(),
       ...(failed > 0 && { failed }),
       ...(statuses.count > 0 && { ...statuses.totals(), status: statuses.leading }),
+      ...(served && { clients: served.count }),
       ...(untimed > 0 && { untimed }),
       ...(busyMs >= 1 && { busyMs: Math.round(busyMs) }),
       ...(uses && { uses: uses.map(encodeUse) }),

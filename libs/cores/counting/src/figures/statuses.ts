@@ -3,6 +3,12 @@ const NOT_MODIFIED = 304;
 /** At most this many answers with another status are needed to replace the leading status. */
 const VOTES_MAX = 8;
 
+/** Returns undefined for a status that is neither a redirect nor a refusal. */
+export function classifyAnswer(status: number): 'redirected' | 'refused' | undefined {
+  if (!(status >= 300 && status < 500) || status === NOT_MODIFIED) return undefined;
+  return status < 400 ? 'redirected' : 'refused';
+}
+
 export class Statuses {
   /** The status that most recent redirects and refusals have, found by the majority vote of Boyer and Moore. */
   leading: number | undefined;
@@ -15,9 +21,9 @@ export class Statuses {
   }
 
   add(status: number): void {
-    if (!(status >= 300 && status < 500) || status === NOT_MODIFIED) return;
-    if (status < 400) this.redirected += 1;
-    else this.refused += 1;
+    const outcome = classifyAnswer(status);
+    if (outcome === undefined) return;
+    this[outcome] += 1;
     // The status is converted to a whole number, because Node also accepts a string as a status.
     const code = Math.trunc(status);
     if (this.votes === 0) this.leading = code;

@@ -12,6 +12,8 @@ export class CountedWork {
   isTimed = true;
   /** The route, handler or job. A request has no name until it has been routed. */
   name: string | undefined;
+  /** The result of `deriveClientKey` for whoever has asked for the work, if the shell can tell. */
+  client: number | undefined;
   /** The Kafka topic from which the work has come, and the number of its records. */
   topic: string | undefined;
   records = 1;

@@ -1,6 +1,7 @@
 /** Counts the results of each route, handler and job in a bounded table, and reports those that fail. */
 import type { Failures, RouteReport } from '@muster/contracts';
 import type { CountedTarget } from '../calls/counted-target.js';
+import { HurtTable } from '../clients/hurt-table.js';
 import type { ErrorTable } from './error-table.js';
 import { ErrorTally } from './error-tally.js';
 import type { Failure } from '../failure.js';
@@ -8,6 +9,7 @@ import { selectBusiest, sumByName } from '../figures/busiest.js';
 import type { Histogram } from '../figures/histogram.js';
 import { Histograms } from '../figures/histograms.js';
 import { ResultWindow } from '../figures/result-window.js';
+import { classifyAnswer } from '../figures/statuses.js';
 import { FAILING_ROUTES_MAX, TRAFFIC_WINDOW_MS } from '../limits.js';
 import { HistogramNames } from '../names/work-names.js';
 import type { Sight } from '../sight.js';
@@ -79,6 +81,7 @@ const compareWorstFirst = (a: RouteReport, b: RouteReport): number =>
 export class RouteTable {
   /** A job always keeps its histogram, because a job matters however rarely it runs. */
   readonly durations = new Histograms({ countMax: ROUTES_MAX, others: 'other routes', everyMs: 5000, isKept: isJob });
+  readonly hurt = new HurtTable();
   private readonly routes = new Map<string, Route>();
   private readonly histogramNames: HistogramNames;
   /** These routes were the busiest at the last review, so they never make room for a new route. */
@@ -105,6 +108,9 @@ export class RouteTable {
     work.name = name;
     route.durations.addWork(work, nowMs, false, sight.hasContext());
     route.durations.statuses.add(status);
+    const outcome = classifyAnswer(status);
+    if (outcome !== undefined) this.hurt.add(name, outcome, work.client);
+    if (outcome !== 'refused' && work.client !== undefined) route.durations.addServed(work.client, nowMs);
     errors.addWork(route.errors, work, status, nowMs);
     flows.addWork(name, work, status < 400);
     route.newestSuccessMs = Math.max(route.newestSuccessMs, work.startedMs);
@@ -120,6 +126,7 @@ export class RouteTable {
     if (failure.class !== 'timeout') work.isTimed = false;
     work.name = name;
     route.durations.addWork(work, nowMs, true, sight.hasContext());
+    this.hurt.add(name, 'failed', work.client);
     errors.addFailedWork(work, nowMs);
     flows.addWork(name, work, false);
 
@@ -135,6 +142,11 @@ export class RouteTable {
       ? linkFailure(failure, origin, evidence)
       : { ...failure, via: sight.hasContext() ? '' : undefined };
     route.results.add(nowMs, nowMs - work.startedMs, counted);
+  }
+
+  /** Counts the client of a request that was answered with 404 and belongs to no route. */
+  unmatched({ client }: CountedWork): void {
+    this.hurt.add('', 'refused', client);
   }
 
   /** Learns from the duration of a good answer, even if the answer came so late that it was counted as hung. */

@@ -1,6 +1,15 @@
 /** A member whose heartbeats come from the counting core, as those of the agent do. */
 import type { Beat, Results } from '@muster/contracts';
-import { classOfStatus, CountedWork, Counter, type Sight, Statuses, Totals, WorkNames } from '@muster/counting';
+import {
+  classOfStatus,
+  CountedWork,
+  Counter,
+  deriveClientKey,
+  type Sight,
+  Statuses,
+  Totals,
+  WorkNames,
+} from '@muster/counting';
 import type { Watched } from '@muster/problems';
 import { Process, START_UNIX_MS } from '../incidents/process.js';
 import type { LoggedRequest } from './access-log.js';
@@ -47,16 +56,19 @@ export class CountingMember {
     this.counter = new Counter(SIGHT, startedMs);
   }
 
-  answer({ route, status }: LoggedRequest, nowMs: number): void {
+  answer({ client, route, status }: LoggedRequest, nowMs: number): void {
     const { routes } = this.counter;
     const work = new CountedWork(nowMs - REQUEST_MS);
+    work.client = deriveClientKey(String(client));
     const hasFailed = status >= 500;
     this.totals.observe(!hasFailed, status);
     this.statuses.add(status);
     const name = route ?? 'GET /*';
     if (hasFailed) routes.failed(name, nowMs, work, { class: classOfStatus(status) ?? 'other', code: String(status) });
-    else if (status === NOT_FOUND && (route === undefined || !routes.has(route))) this.unmatched += 1;
-    else routes.succeeded(name, nowMs, work, status);
+    else if (status === NOT_FOUND && (route === undefined || !routes.has(route))) {
+      this.unmatched += 1;
+      routes.unmatched(work);
+    } else routes.succeeded(name, nowMs, work, status);
   }
 
   beat(nowMs: number, state: Beat['state'] = 'running'): Beat {
