@@ -36,6 +36,7 @@ const usual: Beat = {
     routes: [{ route: 'GET /', n: 9, total: 3, isStuck: true, failures }],
     waiting: [{ route: 'GET /', via: '', n: 2, ms: 4000 }],
     failedChecks: [{ name: 'bus', via: 'kafka://bus:9092' }],
+    hurt: [{ of: 'GET /', outcome: 'failed', n: 1, sketch: 'AB' }],
     durations: [
       {
         of: 'GET /',
@@ -46,6 +47,7 @@ const usual: Beat = {
         redirected: 1,
         refused: 2,
         status: 403,
+        clients: 3,
         untimed: 1,
         busyMs: 2,
         uses: [{ to: 'redis://a:1', n: 2, ms: 3, poolMs: 1, waitMs: 2 }],

@@ -199,6 +199,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
     refused,
     unmatched,
     routes,
+    hurt,
     waiting,
     failedChecks,
     durations,
@@ -222,6 +223,8 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (unmatched !== undefined && !isWhole(unmatched, 0, Infinity)) return null;
   const routesRead = routes === undefined ? undefined : readList(routes, 8, readRoutesItem);
   if (routesRead === null) return null;
+  const hurtRead = hurt === undefined ? undefined : readList(hurt, 8, readHurtItem);
+  if (hurtRead === null) return null;
   const waitingRead = waiting === undefined ? undefined : readList(waiting, 3, readWaitingItem);
   if (waitingRead === null) return null;
   const failedChecksRead = failedChecks === undefined ? undefined : readList(failedChecks, 32, readFailedChecksItem);
@@ -254,6 +257,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (refused !== undefined) result.refused = refused;
   if (unmatched !== undefined) result.unmatched = unmatched;
   if (routesRead !== undefined) result.routes = routesRead;
+  if (hurtRead !== undefined) result.hurt = hurtRead;
   if (waitingRead !== undefined) result.waiting = waitingRead;
   if (failedChecksRead !== undefined) result.failedChecks = failedChecksRead;
   if (durationsRead !== undefined) result.durations = durationsRead;
@@ -814,7 +818,7 @@ function readBusiest(json: unknown): NonNullable<NonNullable<NonNullable<Beat['r
 
 function readDurationsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['durations']>[number] | null {
   if (!isFields(json)) return null;
-  const { of, ms, from, n, failed, redirected, refused, status, untimed, busyMs, uses } = json;
+  const { of, ms, from, n, failed, redirected, refused, status, clients, untimed, busyMs, uses } = json;
   if (!isText(of, 1, 280)) return null;
   if (!isNumber(ms, 0, Infinity)) return null;
   if (!isWhole(from, 0, 47)) return null;
@@ -823,6 +827,7 @@ function readDurationsItem(json: unknown): NonNullable<NonNullable<Beat['results
   if (redirected !== undefined && !isWhole(redirected, 0, Infinity)) return null;
   if (refused !== undefined && !isWhole(refused, 0, Infinity)) return null;
   if (status !== undefined && !isWhole(status, 300, 499)) return null;
+  if (clients !== undefined && !isWhole(clients, 0, Infinity)) return null;
   if (untimed !== undefined && !isWhole(untimed, 0, Infinity)) return null;
   if (busyMs !== undefined && !isNumber(busyMs, 0, Infinity)) return null;
   const usesRead = uses === undefined ? undefined : readList(uses, 8, readUsesItem);
@@ -832,6 +837,7 @@ function readDurationsItem(json: unknown): NonNullable<NonNullable<Beat['results
   if (redirected !== undefined) result.redirected = redirected;
   if (refused !== undefined) result.refused = refused;
   if (status !== undefined) result.status = status;
+  if (clients !== undefined) result.clients = clients;
   if (untimed !== undefined) result.untimed = untimed;
   if (busyMs !== undefined) result.busyMs = busyMs;
   if (usesRead !== undefined) result.uses = usesRead;
@@ -878,6 +884,17 @@ function readWaitingItem(json: unknown): NonNullable<NonNullable<Beat['results']
   if (via !== undefined) result.via = via;
   if (n !== undefined) result.n = n;
   if (ms !== undefined) result.ms = ms;
+  return result;
+}
+
+function readHurtItem(json: unknown): NonNullable<NonNullable<Beat['results']>['hurt']>[number] | null {
+  if (!isFields(json)) return null;
+  const { of, outcome, n, sketch } = json;
+  if (!isText(of, 0, 280)) return null;
+  if (!isText(outcome, 1, 32)) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  if (!isText(sketch, 0, 256)) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['hurt']>[number] = { of, outcome, n, sketch };
   return result;
 }
 

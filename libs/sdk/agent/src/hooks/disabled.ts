@@ -33,6 +33,7 @@ const HOOKS = [
   'net',
   'context',
   'operations',
+  'clients',
   'loggers',
   'files',
   'signals',

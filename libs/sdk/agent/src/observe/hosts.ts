@@ -21,9 +21,11 @@ export function privateIp(given: unknown): string | undefined {
 }
 
 /** Asks the socket's handle for the peer. Reading `remoteAddress` would cache it, which the program could notice. */
-export function privatePeerOf(socket: unknown): string | undefined {
+export function peerOf(socket: unknown): string | undefined {
   const handle = fieldsOf(socket)['_handle'];
   const peer: { address?: string } = {};
   (fieldsOf(handle).getpeername as Method | undefined)?.call(handle, peer);
-  return privateIp(peer.address);
+  return peer.address;
 }
+
+export const privatePeerOf = (socket: unknown): string | undefined => privateIp(peerOf(socket));

@@ -24,6 +24,7 @@ import { Tasks, thrownFailure } from '../observe/tasks.js';
 import { lateMsAt } from '../runtime/stalls.js';
 import { shownWork } from '../observe/work-names.js';
 import { Work } from '../observe/work.js';
+import { findClient } from './clients.js';
 import { Exchange, exchanges, followBody, PROMPT_MS, routeOf, unroutedNameOf } from './exchange.js';
 import { mayBeGraphql, observeGraphql } from './graphql.js';
 import { authorityIn, claims, InboundNames } from './inbound.js';
@@ -52,6 +53,7 @@ export class Requests {
   private readonly uncounted: Exchange[] = [];
   private readonly sourceSegments = new ConstantSegments();
   private readonly readsGraphql = isEnabled('graphql');
+  private readonly readsClients = isEnabled('clients');
   private readonly statuses = new Statuses();
   private unmatched = 0;
   private hasReadSources = false;
@@ -211,6 +213,7 @@ export class Requests {
     const nowMs = this.nowMs();
     if (request.httpVersionMajor === 1) this.inbound.add(headers.host, request.socket, nowMs);
     const work = new Work(nowMs, lateMsAt(nowMs));
+    if (this.readsClients) work.client = safely(() => findClient(request));
     const exchange = new Exchange(request, response, url, work, this.uncounted.length);
     this.uncounted.push(exchanges.set(request, exchange));
     allowOneMoreListener(response);
@@ -254,7 +257,10 @@ export class Requests {
     noteThrown(exchange.error ?? exchange.refusalError, work, nowMs);
     // A 404 for an unknown route adds no route to the table, because scanners ask for any number of paths.
     if (statusCode !== 404 || this.routes.has(route)) countSuccess(this.routes, route, nowMs, work, statusCode);
-    else this.unmatched += 1;
+    else {
+      this.unmatched += 1;
+      this.routes.unmatched(work);
+    }
     if (nowMs - this.unroutedAtMs > FAILURE_KEPT_MS) return;
     // Requests that failed in middleware were counted under another name. This request has passed that middleware,
     // so it ends their streak.

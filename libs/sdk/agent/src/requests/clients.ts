@@ -1,0 +1,92 @@
+/** Finds the credentials and the address that tell a request's client from others. Only a number is kept of them. */
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { Http2ServerRequest } from 'node:http2';
+import { type ClientAddress, identifyClient, readClientAddress } from '@muster/counting';
+import { privateSlot } from '../hooks/private-slot.js';
+import { peerOf } from '../observe/hosts.js';
+
+/** The headers of CDNs come first, because a proxy behind a CDN may replace `X-Forwarded-For` with the CDN's address. */
+const ADDRESS_HEADERS = [
+  'cf-connecting-ip',
+  'true-client-ip',
+  'fastly-client-ip',
+  'x-original-forwarded-for',
+  'x-forwarded-for',
+  'x-real-ip',
+];
+const FORWARDED_FOR = /\bfor=([^;,]+)/i;
+/** Other schemes are not read, because many of them sign each request anew, as AWS, Digest and Hawk do. */
+const TOKEN_SCHEME = /^(?:bearer|token|jwt|dpop) /i;
+const BASIC_SCHEME = /^basic /i;
+/** Matches at the `=` after the name of a cookie that holds a session. Libraries split a long one into `.0`, `.1`. */
+const SESSION_NAME_END = /(?<=(?:sid|sess|session|sess(?:ion)?[_-]?id|token|jwt|auth)(?:\.0)?)=[^;]/iy;
+/** Cookies against CSRF and those of analytics have similar names, but may change with each request. */
+const NO_SESSION = /[cx]srf|^ ?(?:_(?!_(?:host-|secure-|session))|ai_|sbjs_|rl_|analytics|aws-waf)/i;
+const COOKIES_MAX = 64;
+/** Only this much of a header is parsed or decoded, so that a huge header costs no more than a usual one. */
+const PARSED_LENGTH_MAX = 256;
+
+/** Caches the peer of each connection, because asking for it is a system call. */
+const peers = privateSlot<{ readonly address: ClientAddress | undefined }>();
+
+/** Call it before the application sees the request, because middleware may remove credentials. */
+export function findClient(request: IncomingMessage): number | undefined {
+  const { headers } = request;
+  const authorization = asText(headers.authorization);
+  const user = findSession(asText(headers.cookie)) ?? findToken(authorization);
+  return identifyClient({
+    user,
+    application: user ? undefined : asText(headers['x-api-key'] ?? headers['api-key']) || findAccount(authorization),
+    address: findForwarded(headers) ?? findPeer(request),
+  });
+}
+
+function findSession(cookies: string): string | undefined {
+  for (let start = 0, count = 0; count < COOKIES_MAX; count++) {
+    const equals = cookies.indexOf('=', start);
+    if (equals < 0) break;
+    const semicolon = cookies.indexOf(';', equals);
+    const end = semicolon < 0 ? cookies.length : semicolon;
+    SESSION_NAME_END.lastIndex = equals;
+    if (SESSION_NAME_END.test(cookies) && !NO_SESSION.test(cookies.slice(start, equals).slice(0, PARSED_LENGTH_MAX)))
+      return cookies.slice(equals + 1, end);
+    start = end + 1;
+  }
+  return undefined;
+}
+
+/** A value without a scheme is a token too, unless it has the form `id:signature`. */
+function findToken(authorization: string): string | undefined {
+  const isToken = authorization.includes(' ') ? TOKEN_SCHEME.test(authorization) : !authorization.includes(':');
+  return isToken ? authorization : undefined;
+}
+
+/** The password is left out, because even a few bits of its hash would help to guess it. */
+function findAccount(authorization: string): string | undefined {
+  if (!BASIC_SCHEME.test(authorization)) return undefined;
+  return Buffer.from(authorization.slice('basic '.length, PARSED_LENGTH_MAX), 'base64').toString().split(':', 1)[0];
+}
+
+/** The first address of a list is read. A client can forge it, but later ones are those of proxies, which many share. */
+function findForwarded(headers: IncomingHttpHeaders): ClientAddress | undefined {
+  for (const name of ADDRESS_HEADERS) {
+    const value = headers[name];
+    const address = typeof value === 'string' ? readClientAddress(value) : undefined;
+    if (address !== undefined) return address;
+  }
+  const { forwarded } = headers;
+  if (typeof forwarded !== 'string') return undefined;
+  return readClientAddress(FORWARDED_FOR.exec(forwarded.slice(0, PARSED_LENGTH_MAX))?.[1] ?? '');
+}
+
+function findPeer(request: IncomingMessage): ClientAddress | undefined {
+  const { stream } = request as Partial<Pick<Http2ServerRequest, 'stream'>>;
+  // A request of HTTP/2 has its own proxy for the socket, so the session stands for the connection.
+  const session = request.httpVersionMajor === 2 ? stream?.session : undefined;
+  const connection = session ?? request.socket;
+  const known = peers.get(connection);
+  if (known !== undefined) return known.address;
+  return peers.set(connection, { address: readClientAddress(peerOf(session?.socket ?? connection) ?? '') }).address;
+}
+
+const asText = (header: unknown): string => (typeof header === 'string' ? header : '');
