@@ -23,6 +23,7 @@ import { mainThreadTimes } from './main-thread-times.js';
 import { MainWatch } from './main-watch.js';
 import {
   completed,
+  keepRepeatable,
   tagsWith,
   type EngineSetup,
   type FromEngine,
@@ -170,7 +171,7 @@ export class Engine {
         this.strain.follow(message.facts);
         return this.router.confirmed(message.seq, message.reason, message.facts);
       case 'urgent':
-        this.facts = message.facts;
+        this.facts = keepRepeatable(message.facts);
         if (this.hasBeaten && this.state === 'running')
           this.router.handAtOnce(completed(this.makeBeat('running'), this.facts));
         return;

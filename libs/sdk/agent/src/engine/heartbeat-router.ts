@@ -4,6 +4,7 @@
  * The router does not wait for a stalled main loop, and queues only a few heartbeats for it.
  */
 import type { Timer, Timers } from '@muster/base';
+import type * as Contracts from '@muster/contracts';
 import type { Beat, BeatResult } from '@muster/contracts';
 import type { DirectLanes } from '../lane/direct-lanes.js';
 import { LaneChangeLog } from './lane-change-log.js';
@@ -28,6 +29,8 @@ const CONFIRM_MS_MIN = 50;
 const CONFIRM_MS_MAX = 2000;
 /** A direct lane that has been idle for this long is tested with a heartbeat. */
 const LANE_CHECK_MS = 5000;
+/** The limit is repeated here, because loading the contracts would cost the engine's thread memory. */
+const HURT_CLIENTS_MAX: typeof Contracts.HURT_CLIENTS_MAX = 8;
 
 interface Unconfirmed {
   readonly beat: Beat;
@@ -137,6 +140,7 @@ export class HeartbeatRouter {
     const missed = this.missed?.seq === beat.seq - 1 ? this.missed.results : undefined;
     if (missed === undefined) return beat;
     const { usage, durations, peers, operations, errors, flows, assignments } = missed;
+    const hurt = [...(missed.hurt ?? []), ...(beat.results?.hurt ?? [])].slice(0, HURT_CLIENTS_MAX);
     return {
       ...beat,
       results: {
@@ -148,6 +152,7 @@ export class HeartbeatRouter {
         ...(flows && { flows }),
         ...(assignments && { assignments }),
         ...(beat.results ?? missed),
+        ...(hurt.length > 0 && { hurt }),
       },
     };
   }

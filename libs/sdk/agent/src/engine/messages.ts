@@ -137,5 +137,12 @@ export const completed = (beat: Beat, facts: MainFacts): Beat => ({
   ...(facts.faulted === undefined ? {} : { faulted: facts.faulted }),
 });
 
+/** Returns the facts that an urgent heartbeat may repeat. Hurt clients are left out, because their work would count twice. */
+export function keepRepeatable(facts: MainFacts): MainFacts {
+  if (facts.results?.hurt === undefined) return facts;
+  const { hurt: _, ...results } = facts.results;
+  return { ...facts, results };
+}
+
 /** The main thread confirms a heartbeat with this reason if it has dropped the draft without taking new facts. */
 export const TOO_LATE = 'the main loop came too late';
