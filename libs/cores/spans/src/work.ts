@@ -3,6 +3,7 @@ import type { Results, Span } from '@muster/contracts';
 import { CountedWork, type Counter, type Evidence, Statuses, Totals } from '@muster/counting';
 import type { Calls, CountedCall } from './calls.js';
 import { readError, type SpanError } from './errors/span-error.js';
+import { readClient } from './reading/client.js';
 import type { WorkSpan } from './reading/work.js';
 import { Stalls } from './stalls.js';
 
@@ -30,10 +31,14 @@ export class Work {
       this.totals.observe(fault === undefined, kind === 'request' && status >= 500 ? status : undefined);
       this.statuses.add(status);
     }
-    // A 404 for an unknown route adds no route to the table, because scanners ask for any number of paths.
-    if (status === 404 && !routes.has(name)) return void (this.unmatched += 1);
-
     const work = new CountedWork(nowMs - (span.endUnixMs - span.startUnixMs));
+    work.client = readClient(span);
+    // A 404 for an unknown route adds no route to the table, because scanners ask for any number of paths.
+    if (status === 404 && !routes.has(name)) {
+      this.unmatched += 1;
+      return routes.unmatched(work);
+    }
+
     work.topic = topic;
     work.isTimed = !this.stalls.noteEnd(name, span, nowMs) && !isOpenEnded;
     addUses(work, span, below.calls);

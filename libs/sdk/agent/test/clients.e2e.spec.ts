@@ -2,6 +2,7 @@
 import { connect } from 'node:http2';
 import { once } from 'node:events';
 import { ClientSketch } from '@muster/counting';
+import { freePort } from '@muster/testing';
 import { preloadFixture } from '../testing/preloaded.js';
 import { type Program, programFixture } from '../testing/programs.js';
 
@@ -105,4 +106,55 @@ test('requests of HTTP/2 have clients, by their credentials or by their connecti
   }
   expectAllUsers(await countHurt(program, 'GET /cart', 'failed'));
   expect(await countHurt(program, 'GET /', 'refused')).toBe(1);
+});
+
+test('heartbeats that a check sends at once do not repeat the hurt clients', async () => {
+  const program = await run(`import { createServer } from 'node:http'; import { Agent } from '@muster/agent';
+    const server = createServer((_, to) => to.writeHead(500).end()).listen(0, '127.0.0.1', async () => {
+      const agent = new Agent({ ...options, httpUrl: 'http://127.0.0.1:' + server.address().port });
+      let ok = false;
+      agent.registerCheck('flaps', () => (ok = !ok), { critical: true });
+      await agent.start();
+    });`);
+  const { httpUrl } = await program.beat(() => true);
+  const { beats } = program.coordinator;
+  for (const user of USERS) {
+    await (await fetch(`${httpUrl}/`, { headers: signIn(user) })).text();
+    const beatCount = beats.length;
+    if (user % 6 === 5) await program.beat(() => beats.length > beatCount + 2);
+  }
+  expectAllUsers(await countHurt(program, 'GET /', 'failed'));
+});
+
+test("the calls of NestJS's gRPC handlers have clients, by their metadata", async () => {
+  const port = await freePort();
+  const program = await start({
+    'main.mjs': `import grpc from '@grpc/grpc-js'; import { Controller, Module } from '@nestjs/common';
+      import { NestFactory } from '@nestjs/core'; import { GrpcMethod, Transport } from '@nestjs/microservices';
+      class Root {} class Carts { get() { throw new Error('no cart'); } }
+      GrpcMethod('Carts', 'Get')(Carts.prototype, 'get', Object.getOwnPropertyDescriptor(Carts.prototype, 'get'));
+      Controller()(Carts); Module({ controllers: [Carts] })(Root);
+      const options = { package: 'shop', protoPath: 'shop.proto', url: '127.0.0.1:${port}' };
+      await (await NestFactory.createMicroservice(Root, { transport: Transport.GRPC, options, logger: false })).listen();
+      const client = new grpc.Client(options.url, grpc.credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
+      process.on('SIGUSR2', () => {
+        for (let user = 0; user < ${USERS.length}; user++) {
+          const metadata = new grpc.Metadata(); metadata.set('authorization', 'Bearer session-of-user-' + user);
+          client.makeUnaryRequest('/shop.Carts/Get', () => Buffer.alloc(0), String, {}, metadata, () => {});
+        }
+      });
+      console.log('serving');`,
+    'shop.proto': 'syntax = "proto3"; package shop; message None {} service Carts { rpc Get (None) returns (None); }',
+  });
+  await program.beat(() => program.process.output.includes('serving'));
+  program.process.signal('SIGUSR2');
+  expectAllUsers(await countHurt(program, 'handler Carts.get', 'failed'));
+});
+
+test('with MUSTER_DISABLE_HOOKS=clients, heartbeats say nothing of clients', async () => {
+  const program = await start(SHOP, { env: { MUSTER_DISABLE_HOOKS: 'clients' } });
+  const url = await program.joined();
+  for (const path of ['/cart', '/cart?status=500']) await ask(url + path, signIn);
+  await program.beat(({ results }) => results?.durations?.some(({ failed }) => failed === USERS.length));
+  expect(JSON.stringify(program.coordinator.beats)).not.toMatch(/"(?:hurt|clients)":/);
 });

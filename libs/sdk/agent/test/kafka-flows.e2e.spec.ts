@@ -10,6 +10,7 @@ import { type Preloaded, preloadFixture } from '../testing/preloaded.js';
 
 const { KAFKA_BROKERS, CONFLUENT_KAFKA } = process.env;
 const RECORDS = 12;
+const KEYS = 4;
 const TOPICS = ['orders', 'paid', 'mails', 'images', 'audit'];
 const run = preloadFixture();
 
@@ -81,7 +82,10 @@ async function start(setup: string, work: string): Promise<{ program: Preloaded;
   for (const { topic } of topics)
     await eventually(`a leader of ${topic}`, () => admin.fetchTopicOffsets(topic).catch(() => null), Boolean);
   await producer.connect();
-  const messages = Array.from({ length: RECORDS }, (_, number) => ({ value: String(number + 1) }));
+  const messages = Array.from({ length: RECORDS }, (_, number) => ({
+    key: `MARKER-${number % KEYS}`,
+    value: String(number + 1),
+  }));
   await producer.send({ topic: `${prefix}orders`, messages });
   await Promise.all([admin.disconnect(), producer.disconnect()]);
   const main = `${SERVICE} ${setup}
@@ -149,7 +153,7 @@ const SERVICES = [
 if (!KAFKA_BROKERS) test.todo('heartbeats have the flows of each Kafka client (set KAFKA_BROKERS to run it)');
 else {
   test.each(SERVICES)(
-    'with $client, consumed records, sends and errors are attributed to their handler',
+    'with $client, consumed records, their clients, sends and errors are attributed to their handler',
     async (service) => {
       const { setup, read, handler } = service;
       const { program, prefix } = await start(setup, `await sendAudit(); ${read}`);
@@ -174,6 +178,9 @@ else {
         topic: `${prefix}images`,
       });
       expect(listUnobserved(program)).toBe(setup === CONFLUENT ? "the connections of Confluent's Kafka client" : '');
+      await program.beat(({ results }) =>
+        results?.durations?.some(({ of, clients }) => of.replace(prefix, '') === handler && clients === KEYS),
+      );
       expect(JSON.stringify(beats)).not.toContain('MARKER');
     },
   );

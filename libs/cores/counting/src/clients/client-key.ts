@@ -15,7 +15,7 @@ export interface ClientAddress {
 }
 
 export interface ClientSigns {
-  /** A session, a token or the id of a user. */
+  /** A session, a token, the id of a user, or the key of a Kafka record. */
   readonly user?: string | undefined;
   /** An API key or the name of an account, which all users of an application may share. */
   readonly application?: string | undefined;
@@ -23,11 +23,13 @@ export interface ClientSigns {
 }
 
 const IPV4 = /^["[]{0,2}(?:::ffff:)?((\d{1,3}\.\d{1,3})\.\d{1,3}\.\d{1,3})/i;
+/** Matches most addresses of IPv6: those whose /64 is written in full and in its shortest form. */
+const PLAIN_IPV6 = /^(([1-9a-f][\da-f]{3}:[1-9a-f][\da-f]{0,3})(?::(?:0|[1-9a-f][\da-f]{0,3})){2}):/;
 const IPV6 = /^["[]{0,2}([\da-f]{0,4}:[\da-f:]{1,37})/i;
 const PRIVATE_NETWORK =
   /^(?:10\.|127\.|172\.(?:1[6-9]|2\d|3[01])|192\.168|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])|0:|f)/;
 /** Only the end of a longer credential is read. It holds the signature of a JWT, whose beginning all users share. */
-const CREDENTIAL_LENGTH_MAX = 64;
+export const CREDENTIAL_LENGTH_MAX = 64;
 
 /** Returns undefined if there is no sign at all. */
 export function identifyClient({ user, application, address }: ClientSigns): number | undefined {
@@ -38,8 +40,8 @@ export function identifyClient({ user, application, address }: ClientSigns): num
 
 /** Reads the IP address with which the text begins, and ignores quotes, brackets, a port and further addresses. */
 export function readClientAddress(text: string): ClientAddress | undefined {
-  const v4 = IPV4.exec(text);
-  if (v4 !== null) return hashAddress(v4[1] ?? '', v4[2] ?? '');
+  const plain = IPV4.exec(text) ?? PLAIN_IPV6.exec(text);
+  if (plain !== null) return hashAddress(plain[1] ?? '', plain[2] ?? '');
   const v6 = IPV6.exec(text)?.[1];
   if (v6 === undefined) return undefined;
   const [head = [], tail = []] = v6.split('::', 2).map((part) => part.split(':'));

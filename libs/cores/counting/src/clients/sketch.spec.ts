@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { HurtTable } from './hurt-table.js';
 import { RecentClients } from './recent-clients.js';
 import { ClientSketch, deriveClientKey } from './sketch.js';
@@ -52,4 +53,16 @@ test('failures leave first, nothing is lost by waiting, and work without a clien
   const [first, second] = [table.take(String), table.take(String)];
   expect(first[0]).toMatchObject({ of: 'GET /cart', outcome: 'failed', n: 1 });
   expect([first.length, second.length, table.take(String).length]).toEqual([8, 3, 0]);
+});
+
+test('a sketch shows only the register and the leading zeros of a key, whatever its other bits are', () => {
+  const show = (keys: readonly number[]): unknown => {
+    const table = new HurtTable();
+    for (const key of keys) table.add('GET /cart', 'failed', key);
+    return table.take(String);
+  };
+  const keepShownBits = (key: number): number => (key & 127) | ((1 << (31 - Math.clz32(key | 127))) & ~127);
+  fc.assert(
+    fc.property(fc.array(fc.integer()), (keys) => void expect(show(keys.map(keepShownBits))).toEqual(show(keys))),
+  );
 });

@@ -10,7 +10,7 @@ import { type Attempt, during } from './masked-errors.js';
 import { errorText } from './error-text.js';
 
 interface EachMessage extends TopicPartition {
-  readonly message: { readonly offset: string };
+  readonly message: { readonly offset: string; readonly key?: unknown };
 }
 
 interface EachBatch {
@@ -52,7 +52,7 @@ const watchMessages =
     work.started(offset, 1);
     const attempt: Attempt | null = work.failure === null ? null : {};
     try {
-      await runAsTask(payload.topic, 1, () =>
+      await runAsTask(payload.topic, { records: 1, key: payload.message.key }, () =>
         attempt === null ? handler(payload) : during(attempt, () => handler(payload)),
       );
     } catch (error) {
@@ -75,7 +75,7 @@ const watchBatches =
     work.noteEnd(Number(batch.highWatermark));
     work.started(first, batch.messages.length);
     try {
-      await runAsTask(batch.topic, batch.messages.length, () => handler({ ...payload, resolveOffset }));
+      await runAsTask(batch.topic, { records: batch.messages.length }, () => handler({ ...payload, resolveOffset }));
     } catch (error) {
       noteHandlerError(work, error);
       throw error;
@@ -96,8 +96,13 @@ export const placesIn = (
 
 export const ruleOfTopic = memoized((topic) => ({ name: `handler of topic ${topic}`, topic, isWatched: true }));
 
-async function runAsTask(topic: string, records: number, handler: () => unknown): Promise<void> {
-  const task = Tasks.current?.begin(ruleOfTopic(topic));
+/** A batch has no key, because it has no single client. */
+async function runAsTask(
+  topic: string,
+  { records, key }: Readonly<{ records: number; key?: unknown }>,
+  handler: () => unknown,
+): Promise<void> {
+  const task = Tasks.current?.begin(ruleOfTopic(topic), key);
   if (task !== undefined) task.work.records = records;
   try {
     await (task === undefined ? handler() : task.run(handler));

@@ -34,9 +34,9 @@ let delivery: Delivery | undefined;
 
 function beginRecord(record: unknown): Task | undefined {
   return safely(() => {
-    const { topic, offset } = fieldsOf(record);
+    const { topic, offset, key } = fieldsOf(record);
     return typeof topic === 'string' && typeof offset === 'bigint'
-      ? Tasks.current?.begin(ruleOfTopic(topic))
+      ? Tasks.current?.begin(ruleOfTopic(topic), key)
       : undefined;
   });
 }

@@ -12,6 +12,7 @@ import { tasksOf } from '../instrumentation.js';
 import { destinationOf, type Observer, type Stream, type StreamClass } from '../integrations/nest-microservices.js';
 import { noteSubscription } from '../observe/subscriptions.js';
 import type { Task, TaskRule } from '../observe/tasks.js';
+import { findGrpcClient } from '../requests/clients.js';
 import { refusalIn } from './error-replies.js';
 
 type Handler = (this: object, ...args: unknown[]) => unknown;
@@ -112,6 +113,7 @@ function observeBinding(): void {
 function wrapHandler(handler: Handler, name: string, Observable: StreamClass): Handler {
   const rule = { name: `handler ${name}`, isNested: true };
   const isGrpc = reflect.getMetadata(GRPC.metadata, handler) === GRPC.value;
+  const hasClients = isGrpc && isEnabled('clients');
   observeBinding();
   const wrapper: Handler = function (...args) {
     const count = countOf(this);
@@ -120,6 +122,7 @@ function wrapHandler(handler: Handler, name: string, Observable: StreamClass): H
     const agent = count?.();
     const task = agent && tasksOf.get(agent)?.begin(rule);
     if (task && isGrpc) task.isOpenEnded = typeof fieldsOf(args[0]).pipe === 'function';
+    if (task && hasClients) task.work.client = safely(() => findGrpcClient(args[1]));
     const inTask = <T>(run: () => T): T => (task === undefined ? run() : task.run(run));
     const outcome: Outcome = {
       succeeded() {

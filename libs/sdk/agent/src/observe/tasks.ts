@@ -1,6 +1,7 @@
 /** Follows messages and jobs that are under way. No caller may be waiting for them, so only this process sees them hang. */
 import { errorClassOf } from '@muster/base';
-import { type Failure, type RouteTable, Statuses } from '@muster/counting';
+import { CREDENTIAL_LENGTH_MAX, type Failure, identifyClient, type RouteTable, Statuses } from '@muster/counting';
+import { isEnabled } from '../hooks/disabled.js';
 import { type Outcome, safely, type Undo } from '../hooks/guards.js';
 import { currentWork, hasContext, within } from './context.js';
 import { countFailure, countSuccess } from './count-work.js';
@@ -99,6 +100,7 @@ export class Tasks {
   /** Holds the tasks that are under way, the oldest first. */
   private readonly open = new Map<Work, Task>();
   private readonly losses = new Set<Loss>();
+  private readonly readsClients = isEnabled('clients');
   private watchedCount = 0;
 
   /** `statuses` holds the totals of the process. */
@@ -108,7 +110,8 @@ export class Tasks {
     private readonly statuses = new Statuses(),
   ) {}
 
-  begin(given: TaskRule): Task {
+  /** `recordKey` is the key of the task's Kafka record, which stands for its client. */
+  begin(given: TaskRule, recordKey?: unknown): Task {
     const outer = given.isNested ? currentWork() : undefined;
     const ofTransport = outer && this.open.get(outer);
     const isWatched = given.isNested && (hasContext() ? ofTransport?.rule.isWatched : this.watchedCount > 0);
@@ -119,6 +122,7 @@ export class Tasks {
     const task = new Task(isWatched ? { ...given, isWatched } : given, new Work(this.nowMs()), this.end, this.refuse);
     task.work.name = given.name;
     task.work.topic = given.topic ?? ofTransport?.rule.topic;
+    if (this.readsClients) task.work.client = ofTransport?.work.client ?? identifyClient({ user: readKey(recordKey) });
     if (this.open.size < OPEN_MAX) this.open.set(task.work, task);
     if (given.isWatched) this.watchedCount += 1;
     return task;
@@ -197,4 +201,10 @@ export class Tasks {
     } else if (failure !== null && !isHung) countFailure(this.routes, rule.name, nowMs, work, failure);
     work.end();
   };
+}
+
+/** A key that a deserializer has turned into an object is not read, because its getters may have effects. */
+function readKey(key: unknown): string | undefined {
+  if (Buffer.isBuffer(key)) return key.toString('latin1', Math.max(0, key.length - CREDENTIAL_LENGTH_MAX));
+  return typeof key === 'string' || typeof key === 'number' ? String(key) : undefined;
 }

@@ -45,7 +45,10 @@ test.each<[string, Headers]>([
 test.each<[string, Headers]>([
   ['port', (at) => from(`203.0.113.9:${40_000 + at}`)],
   ['path through proxies', (at) => from(`203.0.113.9, 172.70.0.${at}`)],
-  ['address inside its /64', (at) => from(at % 2 ? `2001:db8::${at}` : `[2001:0DB8:0:0:${at}::1]:443`)],
+  [
+    'address inside its /64',
+    (at) => from([`2001:db8::${at}`, `2001:db8:0:0:${at}::`, `[2001:0DB8:0:0:${at}::1]:443`][at % 3] ?? ''),
+  ],
   ['address inside its network', (at) => ({ authorization: 'Bearer t', ...from(`203.0.${at}.9`) })],
   ['private proxy', (at) => ({ cookie: 'sid=1', ...from(`10.${at}.0.1`) })],
   ['signature of AWS', (at) => ({ authorization: `AWS4-HMAC-SHA256 Credential=AKID/x, Signature=${at}` })],

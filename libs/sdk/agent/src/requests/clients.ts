@@ -2,6 +2,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
 import { type ClientAddress, identifyClient, readClientAddress } from '@muster/counting';
+import { fieldsOf } from '../hooks/guards.js';
 import { privateSlot } from '../hooks/private-slot.js';
 import { peerOf } from '../observe/hosts.js';
 
@@ -30,14 +31,24 @@ const PARSED_LENGTH_MAX = 256;
 const peers = privateSlot<{ readonly address: ClientAddress | undefined }>();
 
 /** Call it before the application sees the request, because middleware may remove credentials. */
-export function findClient(request: IncomingMessage): number | undefined {
-  const { headers } = request;
+export const findClient = (request: IncomingMessage): number | undefined =>
+  identifySender(request.headers, findForwarded(request.headers) ?? findPeer(request));
+
+/** Reads the metadata of a gRPC call. Its peer is not read, because asking grpc-js for it changes the socket. */
+export function findGrpcClient(metadata: unknown): number | undefined {
+  const { internalRepr } = fieldsOf(metadata);
+  if (!(internalRepr instanceof Map)) return undefined;
+  const headers = (metadata as { getMap(): IncomingHttpHeaders }).getMap();
+  return identifySender(headers, findForwarded(headers));
+}
+
+function identifySender(headers: IncomingHttpHeaders, address: ClientAddress | undefined): number | undefined {
   const authorization = asText(headers.authorization);
   const user = findSession(asText(headers.cookie)) ?? findToken(authorization);
   return identifyClient({
     user,
     application: user ? undefined : asText(headers['x-api-key'] ?? headers['api-key']) || findAccount(authorization),
-    address: findForwarded(headers) ?? findPeer(request),
+    address,
   });
 }
 

@@ -51,6 +51,18 @@ describe.each(RECORDINGS)('the recording %s', (recording) => {
   });
 });
 
+it.each(['python-handler-throws', 'java-listener-throws'])(
+  'the recording %s shows that one client is hurt',
+  (recording) => {
+    const { hurt, routes } = replay(recording).results;
+    const [{ route, failures } = {}] = routes ?? [];
+    // A register takes two digits.
+    expect(hurt).toEqual([
+      { of: route, outcome: 'failed', n: failures?.failed, sketch: expect.stringMatching(/^..$/) },
+    ]);
+  },
+);
+
 describe('FastAPI with psycopg2', () => {
   it('shows its route with the queries that it makes, and a 404 as a refusal', () => {
     const { results, timed, operations } = replay('python-good');
