@@ -2,10 +2,12 @@
  * Customers' words pass through real programs in every way that `carriers.ts` lists, and none may reach a real
  * `muster server` or its readers. `MUSTER_PROPERTY_SEED` repeats a run with the same customers.
  */
+import { deriveClientKey } from '@muster/counting';
 import { SERVER_WAIT_MS as WAIT_MS } from '@muster/test-cluster';
 import { eventually } from '@muster/testing';
 import { CARRIERS, ENDINGS } from '../testing/leaks/carriers.js';
-import { type Customer, drawCustomers, PLANTED_WORDS } from '../testing/leaks/customers.js';
+import { ADDRESSES, findKeys, listSketched } from '../testing/leaks/clients.js';
+import { type Customer, drawCustomers, listSpellings, PLANTED_WORDS } from '../testing/leaks/customers.js';
 import { type Cast, playEnding, playService } from '../testing/leaks/play.js';
 import { SOURCE_WORD } from '../testing/leaks/programs.js';
 import { findWords } from '../testing/leaks/search.js';
@@ -26,6 +28,8 @@ const ENDING_PROGRAMS = ENDINGS.flatMap((ending, at) => [
 ]);
 /** What the programs, Node and PostgreSQL put into the carriers' errors, besides the customers' words. */
 const ERROR_WORDS = [SOURCE_WORD, 'invalid input', 'does not exist', 'no such file', 'Cannot read', 'Cannot find'];
+/** Names are sessions and the keys of records, and PINs are tokens. */
+const CREDENTIALS = PLANTED_WORDS.flatMap((word) => [...listSpellings(word), `Bearer ${word}`]);
 
 const carriers = CARRIERS.filter(({ needs }) => needs === undefined || process.env[needs] !== undefined);
 let stage: Stage;
@@ -75,6 +79,13 @@ test('each program that has ended was reported as failed', () => {
   expect(codes).toMatchObject(Object.fromEntries(ENDING_PROGRAMS.map(({ name }) => [name, 1])));
 });
 
+test('heartbeats have sketched the customers of routes and records, and the search would find a key', () => {
+  const sketched = listSketched(stage.tap.beatsOf('crowded'));
+  expect(sketched).toEqual(expect.arrayContaining(['', expect.stringMatching(/^POST /)]));
+  expect(sketched.some((name) => name.startsWith('handler of topic'))).toBe(process.env['KAFKA_BROKERS'] !== undefined);
+  expect(findKeys(CREDENTIALS, [{ client: deriveClientKey('Bearer 0472') }])).not.toEqual([]);
+});
+
 describe.each(['heartbeats and exit reports', 'a recording', 'the API', 'messages'])('in %s', (output) => {
   test('the search finds the word that errors have from the source', () => {
     expect(findWords([SOURCE_WORD], outputs.get(output))).not.toEqual([]);
@@ -82,6 +93,11 @@ describe.each(['heartbeats and exit reports', 'a recording', 'the API', 'message
 
   test('there is no word of a customer', () => {
     expect(findWords(PLANTED_WORDS, outputs.get(output))).toEqual([]);
+  });
+
+  test('there is no address of a client, and no key of an address, a credential or a record', () => {
+    expect(findWords(ADDRESSES, outputs.get(output))).toEqual([]);
+    expect(findKeys(CREDENTIALS, outputs.get(output))).toEqual([]);
   });
 });
 

@@ -4,6 +4,7 @@
  */
 import { SERVER_WAIT_MS as WAIT_MS } from '@muster/test-cluster';
 import { until } from '@muster/testing';
+import { ADDRESSES, findKeys, listSketched } from '../testing/leaks/clients.js';
 import { type Customer, drawCustomers, PLANTED_WORDS } from '../testing/leaks/customers.js';
 import { SOURCE_WORD } from '../testing/leaks/programs.js';
 import { findWords } from '../testing/leaks/search.js';
@@ -24,6 +25,8 @@ const PROGRAM = `
 
 let stage: Stage;
 const members: string[] = [];
+/** Spans have a customer's sentence as the id of their user, and as the key of their record. */
+const userIds: string[] = [];
 
 const sentBy = (name: string): unknown[] =>
   stage.tap.lines.filter((line) => JSON.stringify(line).includes(`"nodeId":"${name}"`));
@@ -31,6 +34,7 @@ const sentBy = (name: string): unknown[] =>
 async function play(name: string, carriers: readonly SpanCarrier[], hasMessages: boolean): Promise<void> {
   members.push(name);
   const customers = drawCustomers(carriers.length);
+  userIds.push(...customers.map(sentence));
   const programArgs = sentence(customers[0] as Customer).split(' ');
   const launch = { name, source: PROGRAM, env: {}, hasMessages, isWrapped: true, flags: ['--spans'], programArgs };
   const endpoint = /spans to (\S+)/.exec((await stage.launch(launch)).output)?.[1];
@@ -67,6 +71,12 @@ test('each member has reported the routes of its carriers, and errors keep the w
 
 test('no heartbeat has a word of a customer', () => {
   expect(findWords(PLANTED_WORDS, stage.tap.lines)).toEqual([]);
+});
+
+test('heartbeats sketch the clients, and have neither their addresses nor their keys', () => {
+  expect(members.filter((name) => listSketched(stage.tap.beatsOf(name)).length === 0)).toEqual([]);
+  expect(findWords(ADDRESSES, stage.tap.lines)).toEqual([]);
+  expect(findKeys(userIds, stage.tap.lines)).toEqual([]);
 });
 
 test('neither the API nor a message has a word of a customer', async () => {

@@ -17,8 +17,8 @@ export type Customer = Readonly<Record<keyof typeof WORDS, string>>;
 export const PLANTED_WORDS: readonly string[] = Object.values(WORDS).flat();
 
 const capitalised = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);
-const spellings = (words: readonly string[]) =>
-  fc.constantFrom(...words.flatMap((word) => [word, capitalised(word), word.toUpperCase()]));
+export const listSpellings = (word: string): string[] => [word, capitalised(word), word.toUpperCase()];
+const spellings = (words: readonly string[]) => fc.constantFrom(...words.flatMap(listSpellings));
 
 const customer: fc.Arbitrary<Customer> = fc.record({
   name: spellings(WORDS.name),

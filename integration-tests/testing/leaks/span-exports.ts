@@ -1,5 +1,6 @@
 /** Turns a carrier into an export of OTLP in JSON, with a customer's words wherever the carrier leaves room. */
 import { randomBytes } from 'node:crypto';
+import { addressOf } from './clients.js';
 import type { Customer } from './customers.js';
 import { sentence, type SpanCarrier, type SpanDraft, valuesOf } from './span-carriers.js';
 
@@ -39,7 +40,13 @@ export function exportOf(carrier: SpanCarrier, customer: Customer, route: string
   const { kind = 'server', attributes, ...rest } = carrier.work?.(customer) ?? {};
   // A client chooses the header `Host`, from which a server's span has its own address.
   const host = { 'server.address': customer.name, 'http.host': customer.name, 'net.host.name': customer.name };
-  const request = { ...host, 'http.request.method': 'GET', 'http.route': route, 'http.response.status_code': 500 };
+  const request = {
+    ...host,
+    'client.address': addressOf(customer.street),
+    'http.request.method': 'GET',
+    'http.route': route,
+    'http.response.status_code': 500,
+  };
   const work = { ...rest, kind, attributes: { ...(kind === 'server' && request), ...attributes } };
   const [traceId, workId, innerId] = [idOf(16), idOf(8), idOf(8)];
   const call = carrier.call?.(customer);

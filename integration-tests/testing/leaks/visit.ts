@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { addressOf } from './clients.js';
 import type { Customer } from './customers.js';
 
 const browserStackOf = ({ name, street, food, illness, pin }: Customer): string =>
@@ -21,9 +22,10 @@ export async function visit(port: number, path: string, customer: Customer): Pro
     'x-customer': `${name} ${street} ${pin}`,
     [`x-${illness}`]: food,
     'user-agent': name,
-    'x-forwarded-for': street,
+    'x-forwarded-for': `${addressOf(street)}, ${street}`,
     authorization: `Bearer ${pin}`,
-    cookie: `${food}=${illness}`,
+    // Only some customers have a session, so that the others are known by their token.
+    cookie: `${food}=${illness}${pin < '05' ? `; sid=${name}` : ''}`,
     referer: `https://shop.example/${street}`,
   };
   const body = JSON.stringify({ ...customer, wishes: { [food]: town }, browserStack: browserStackOf(customer) });
