@@ -1,30 +1,33 @@
 /** Holds the members of a system and their leader, which runs the real `step`. */
 import type { Beat } from '@muster/contracts';
 import { MemoryLeader } from '@muster/problems';
-import { Marks } from '../incidents/marks.js';
+import { drawBackground } from '../member/background.js';
+import { type Clients, createGroup, createVisitors, findView } from '../member/clients.js';
+import { Marks } from '../member/marks.js';
+import { Member } from '../member/member.js';
+import { UNROUTED, type Work } from '../member/work.js';
 import { SeededRandom } from '../seeded-random.js';
 import { type Period, unixMsOf } from '../week/calendar.js';
-import { Agent, type Ending } from './agent.js';
 import { type Fate, listEndings } from './endings.js';
 import { type Hop, nameDigest, type Operation, type System } from './system.js';
 
 /** The defaults of a coordinator. */
 const SETTINGS = { receiver: 'r', closeAfterMs: 30_000, waitMs: 5000, repeatMs: 4 * 3_600_000 };
 const FACTS = { brakes: [], groups: [], kafkas: [], bus: null, minMembers: {}, graceMs: 60_000 };
-const BYSTANDER: { readonly ending: Ending; readonly perSecond: number } = {
-  ending: { series: 'GET /items', answer: 200, ms: 10 },
-  perSecond: 50,
-};
+const BYSTANDER = { work: { name: 'GET /items', answer: 200, ms: 10 }, perSecond: 5 };
+const UNMATCHED: Work = { name: UNROUTED, answer: 404, ms: 1 };
 
 export class Cluster {
   readonly leader = new MemoryLeader(SETTINGS);
   private readonly random: SeededRandom;
+  /** The background has random numbers of its own, so that it is the same in all plays of a seed. */
+  private readonly ofBackground: SeededRandom;
   private readonly marks = new Marks();
   /** The running members of each hop. */
-  private readonly agents: Agent[][];
-  private readonly bystanders: Agent[];
-  private readonly departed: Agent[] = [];
-  private readonly endings = new Map<Operation, Map<Fate, (Ending | undefined)[]>>();
+  private readonly members: Member[][];
+  private readonly bystanders: Member[];
+  private readonly departed: Member[] = [];
+  private readonly endings = new Map<Operation, Map<Fate, (Work | undefined)[]>>();
 
   constructor(
     private readonly system: System,
@@ -32,45 +35,54 @@ export class Cluster {
     private readonly onBeat?: (beat: Beat) => void,
   ) {
     this.random = new SeededRandom(system.seed).fork('members');
-    this.agents = system.hops.map((hop) => this.start(hop, '1.0', startedAt));
+    this.ofBackground = this.random.fork('background');
+    this.members = system.hops.map((hop) => this.start(hop, '1.0', startedAt));
     this.bystanders = Array.from({ length: system.bystanderCount }, (_, at) =>
       this.start({ service: `other${at}`, memberCount: 1, hasHandlers: false }, '1.0', startedAt),
     ).flat();
   }
 
   /** Passes requests with the same fate through all hops. */
-  serve(operation: Operation, fate: Fate, count: number, step: Period): void {
+  serve(operation: Operation, fate: Fate, count: number, step: Period, clients: Clients): void {
     if (count === 0) return;
-    for (const [at, ending] of this.findEndings(operation, fate).entries())
-      if (ending !== undefined) this.deal(at, count, (agent, part) => agent.begin(ending, part, step));
+    const { hops, forwardsCredentials } = this.system;
+    for (const [at, work] of this.findEndings(operation, fate).entries()) {
+      const caller = forwardsCredentials ? undefined : hops[at - 1];
+      if (work) this.deal(at, work, count, step, caller ? createGroup(caller.service, caller.memberCount) : clients);
+    }
   }
 
-  serveUnmatched(count: number): void {
-    this.deal(0, count, (agent, part) => agent.countUnmatched(part));
+  serveUnmatched(count: number, step: Period, clients: Clients): void {
+    this.deal(0, UNMATCHED, count, step, clients);
   }
 
   /** Replaces all members of the last hop with those of a new version. */
   release(now: number): void {
-    for (const agent of this.agents.pop()!) {
-      this.hear(agent.beat({ from: now - 1, until: now }, 'left'), now);
-      agent.record = { ...agent.record, status: 'LEFT', reason: 'left', changedAtUnixMs: unixMsOf(now) };
-      this.departed.push(agent);
+    for (const member of this.members.pop()!) {
+      this.hear(member.beat({ from: now - 1, until: now }, 'left'), now);
+      member.record = { ...member.record, status: 'LEFT', reason: 'left', changedAtUnixMs: unixMsOf(now) };
+      this.departed.push(member);
     }
-    this.agents.push(this.start(this.system.hops.at(-1)!, '1.1', now));
+    this.members.push(this.start(this.system.hops.at(-1)!, '1.1', now));
   }
 
   sendHeartbeats(step: Period): void {
-    for (const agent of this.bystanders) {
-      agent.begin(BYSTANDER.ending, this.random.poisson(BYSTANDER.perSecond * (step.until - step.from)), step);
-      this.hear(agent.beat(step), step.until);
+    const { random } = this;
+    for (const { work, count, clients } of drawBackground(this.system.seed, step, this.ofBackground))
+      this.deal(0, work, count, step, clients);
+    for (const member of this.bystanders) {
+      const { work, perSecond } = BYSTANDER;
+      const count = random.poisson(perSecond * (step.until - step.from));
+      member.receive(work, count, step, createVisitors('others', perSecond));
+      this.hear(member.play(step, random), step.until);
     }
-    for (const peers of this.agents)
-      for (const agent of peers)
-        this.marks.take(agent, peers, this.hear(agent.beat(step), step.until), unixMsOf(step.until));
+    for (const peers of this.members)
+      for (const member of peers)
+        this.marks.take(member, peers, this.hear(member.play(step, random), step.until), unixMsOf(step.until));
   }
 
   evaluate(now: number): void {
-    const members = [...this.agents.flat(), ...this.bystanders, ...this.departed].map(({ record }) => record);
+    const members = [...this.members.flat(), ...this.bystanders, ...this.departed].map(({ record }) => record);
     const facts = { ...FACTS, sinceUnixMs: unixMsOf(this.startedAt), members };
     this.leader.tick({ nowMs: this.toMonotonicMs(now), nowUnixMs: unixMsOf(now), facts });
   }
@@ -85,26 +97,26 @@ export class Cluster {
     return beat;
   }
 
-  private start({ service, memberCount, hasHandlers }: Hop, version: string, now: number): Agent[] {
+  private start({ service, memberCount, hasHandlers }: Hop, version: string, now: number): Member[] {
     return Array.from({ length: memberCount }, (_, at) => {
       const nodeId = `${service}-${(version === '1.0' ? 0 : memberCount) + at + 1}`;
-      const agent = new Agent({ service, nodeId, version }, now, this.random);
-      if (hasHandlers) agent.subscriptions = this.system.operations.map(nameDigest).join('');
-      return agent;
+      const subscriptions = hasHandlers ? this.system.operations.map(nameDigest).join('') : '';
+      const view = findView(this.system.view, at);
+      return new Member({ service, nodeId, tags: { version }, startedAt: now, view, subscriptions });
     });
   }
 
   /** Each request goes to a random member of the hop. */
-  private deal(hop: number, count: number, give: (agent: Agent, part: number) => void): void {
-    const agents = this.agents[hop]!;
+  private deal(hop: number, work: Work, count: number, step: Period, clients: Clients): void {
+    const members = this.members[hop]!;
     for (let at = 0, left = count; left > 0; at++) {
-      const part = at === agents.length - 1 ? left : this.random.binomial(left, 1 / (agents.length - at));
-      if (part > 0) give(agents[at]!, part);
+      const part = at === members.length - 1 ? left : this.random.binomial(left, 1 / (members.length - at));
+      members[at]!.receive(work, part, step, clients);
       left -= part;
     }
   }
 
-  private findEndings(operation: Operation, fate: Fate): (Ending | undefined)[] {
+  private findEndings(operation: Operation, fate: Fate): (Work | undefined)[] {
     const byFate = this.endings.get(operation) ?? this.endings.set(operation, new Map()).get(operation)!;
     return byFate.get(fate) ?? byFate.set(fate, listEndings(this.system, operation, fate)).get(fate)!;
   }

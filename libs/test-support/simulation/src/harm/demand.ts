@@ -1,7 +1,8 @@
 /**
- * Draws what users ask of one operation: Poisson arrivals with bursts and a daily rhythm. Each operation has random
+ * Draws what users ask of one operation: visits, with bursts and a daily rhythm. Each operation has random
  * numbers of its own, so two plays of a seed have the same requests, and a larger loss contains every smaller one.
  */
+import { computeVisitedMean } from '../member/clients.js';
 import { SeededRandom } from '../seeded-random.js';
 import { DAY, type Period } from '../week/calendar.js';
 import { SHARES } from './loss.js';
@@ -61,15 +62,16 @@ export class Demand {
     this.sharedBursts = new Bursts(random.fork('bursts'), system.burstTimesMax, from);
   }
 
-  /** Returns the mean number of requests in the next period. */
-  takeMean(period: Period): number {
+  /** Returns the mean rate of requests in the next period. */
+  takeRate(period: Period): number {
     const burst = Math.max(this.ownBursts.takeFactor(period), this.sharedBursts.takeFactor(period));
-    return this.operation.perSecond * computeRhythm(this.system, period.from) * burst * (period.until - period.from);
+    return this.operation.perSecond * computeRhythm(this.system, period.from) * burst;
   }
 
   /** Draws the requests that would succeed, and those that are refused on any day. */
-  drawRequests(mean: number): { readonly good: number; readonly mistaken: number } {
-    const { refusedShare } = this.operation;
+  drawRequests(perSecond: number, period: Period): { readonly good: number; readonly mistaken: number } {
+    const { name, refusedShare } = this.operation;
+    const mean = computeVisitedMean(`${this.system.seed} ${name}`, perSecond, period);
     const good = this.arrivals.poisson(mean * (1 - refusedShare));
     return { good, mistaken: refusedShare > 0 ? this.arrivals.poisson(mean * refusedShare) : 0 };
   }

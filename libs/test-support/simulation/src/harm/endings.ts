@@ -1,9 +1,8 @@
 /** Says how a request ends in each hop, given what happens to it in the last one. */
 import { DESTINATION } from '@muster/contracts';
-import { bug, type Failure, TIMEOUT } from '../week/services.js';
-import type { Call, Ending } from './agent.js';
+import type { Call, MetError, Failure, Work } from '../member/work.js';
+import { bug, TIMEOUT } from '../week/services.js';
 import type { Loss } from './loss.js';
-import type { MetError } from './met-errors.js';
 import { getLastHop, type Hop, nameDigest, nameSeries, type Operation, type System } from './system.js';
 
 /** A status that is no loss, or the loss that hits the request. */
@@ -14,7 +13,7 @@ type Reply = number | 'none';
 
 interface Result {
   /** It is undefined if the hop's agent never counts the work. */
-  readonly ending: Omit<Ending, 'series'> | undefined;
+  readonly ending: Omit<Work, 'name'> | undefined;
   readonly reply: Reply;
 }
 
@@ -37,35 +36,32 @@ const NEW_ERROR: MetError = {
 const ERROR_REPLY: MetError = { source: 'thrown', name: 'RpcException' };
 
 /** Returns one entry for each hop, the entry first. */
-export function listEndings(system: System, operation: Operation, fate: Fate): (Ending | undefined)[] {
+export function listEndings(system: System, operation: Operation, fate: Fate): (Work | undefined)[] {
   const { hops } = system;
   const results = [serve(system, operation, fate)];
   for (let at = hops.length - 2; at >= 0; at--)
     results.unshift(forward(operation, hops[at + 1]!, results[0]!, at === 0 && system.isWrapping));
-  return results.map(({ ending }, at) => ending && { ...ending, series: nameSeries(operation, hops[at]!) });
+  return results.map(({ ending }, at) => ending && { ...ending, name: nameSeries(operation, hops[at]!) });
 }
 
 function serve(system: System, { name, ms }: Operation, fate: Fate): Result {
   const call: Call = { to: STORE, ms: 1 };
   const isErrorReply = (status: number): boolean => status >= 400 && getLastHop(system).hasHandlers;
-  const answer = (status: number, more: Partial<Ending> = {}): Result => ({
-    ending: { answer: status, ms, call, met: isErrorReply(status) ? ERROR_REPLY : undefined, ...more },
+  const answer = (status: number, more: Partial<Work> = {}): Result => ({
+    ending: { answer: status, ms, calls: [call], met: isErrorReply(status) ? ERROR_REPLY : undefined, ...more },
     reply: status,
   });
   if (typeof fate === 'number') return answer(fate);
   if (fate.form === 'hanging') return { ending: hang(system, fate), reply: 'none' };
   if (fate.form === 'missing-reply') return { ...answer(200), reply: 'none' };
-  if (fate.form === 'failure') {
-    const failure = { ...bug(name), code: getLastHop(system).hasHandlers ? 'TypeError' : '500' };
-    return { ending: { answer: failure, ms, call }, reply: 500 };
-  }
+  if (fate.form === 'failure') return { ending: { answer: bug(name), ms, calls: [call] }, reply: 500 };
   if (fate.evidence === 'failed-call')
-    return answer(fate.status, { call: { ...call, failure: STORE_FAILURE }, met: STORE_ERROR });
+    return answer(fate.status, { calls: [{ ...call, failure: STORE_FAILURE }], met: STORE_ERROR });
   return answer(fate.status, fate.evidence === 'new-error' ? { met: NEW_ERROR } : {});
 }
 
 function hang(system: System, { share }: Loss): Result['ending'] {
-  const giveUp = (code: string, ms: number): Result['ending'] => ({ answer: { class: 'timeout', code, via: '' }, ms });
+  const giveUp = (code: string, ms: number): Result['ending'] => ({ answer: { class: 'timeout', code }, ms });
   // The agent does not count a message as hung while later messages of its handler succeed.
   if (getLastHop(system).hasHandlers) return share < 1 ? undefined : giveUp('hung', HUNG_MS);
   return system.hops.length > 1 ? giveUp('abandoned', TIMEOUT_MS) : giveUp('hung', HUNG_MS);
@@ -74,11 +70,14 @@ function hang(system: System, { share }: Loss): Result['ending'] {
 function forward(operation: Operation, callee: Hop, { ending, reply }: Result, isWrapping: boolean): Result {
   const to = callee.hasHandlers ? `${DESTINATION}://${nameDigest(operation)}` : `muster://${callee.service}`;
   const status = reply === 'none' ? 504 : reply;
-  const failure = reply === 'none' ? TIMEOUT : status >= 500 ? { class: 'remote', code: String(status) } : undefined;
+  const failure: Failure | undefined =
+    reply === 'none' ? TIMEOUT : status >= 500 ? { class: 'remote', code: String(status) } : undefined;
   const call = { to, ms: reply === 'none' ? TIMEOUT_MS : (ending?.ms ?? 0) + 1, failure };
   // An error reply makes `send()` throw, whereas an HTTP status and a timeout of the caller's own are no errors of a call.
   const hasThrown = callee.hasHandlers && reply !== 'none' && status >= 400;
-  const met = hasThrown ? { source: 'call', name: 'Error', via: to, isCallFailure: status >= 500 } : undefined;
-  const passed = failure ? { ...failure, code: String(status), via: to } : status;
-  return { ending: { answer: isWrapping ? 200 : passed, ms: call.ms + OWN_MS, call, met }, reply: status };
+  const met: MetError | undefined = hasThrown
+    ? { source: 'call', name: 'Error', via: to, isCallFailure: status >= 500 }
+    : undefined;
+  const passed = failure ? { ...failure, code: String(status) } : status;
+  return { ending: { answer: isWrapping ? 200 : passed, ms: call.ms + OWN_MS, calls: [call], met }, reply: status };
 }

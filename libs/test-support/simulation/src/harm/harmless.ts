@@ -17,13 +17,21 @@ export interface TrafficChange {
   readonly factor?: (operation: Operation, second: number) => number;
   /** `perSecond` is the rate that the first operation would have at that time without the change. */
   readonly extras?: (second: number, perSecond: number) => readonly Extra[];
+  /** The number of clients that send the extra requests. Without it, visitors send them. */
+  readonly clientCount?: number;
 }
 
 type Draw = (random: SeededRandom, first: Operation, system: System) => TrafficChange;
 
-const lastFor = (text: string, seconds: number, extras: (perSecond: number) => Extra[]): TrafficChange => ({
+const lastFor = (
+  text: string,
+  seconds: number,
+  clientCount: number | undefined,
+  extras: (perSecond: number) => Extra[],
+): TrafficChange => ({
   text: `${text}, for ${seconds} s`,
   seconds,
+  ...(clientCount && { clientCount }),
   extras: (second, perSecond) => (second < seconds ? extras(perSecond) : []),
 });
 
@@ -53,15 +61,16 @@ const CHANGES: Readonly<Record<string, Draw>> = {
   scanner(random) {
     const perSecond = drawMagnitude(random, 1, 300);
     const text = `a scanner asks for ${perSecond} unknown paths a second`;
-    return lastFor(text, pick(random, [30, 120, 300]), () => [{ status: 404, perSecond }]);
+    return lastFor(text, pick(random, [30, 120, 300]), 1, () => [{ status: 404, perSecond }]);
   },
   scraper(random, operation) {
     const [perSecond, status] = [drawMagnitude(random, 1, 300), pick(random, [400, 401, 403, 404, 429])];
-    const text = `a scraper gets ${status} from ${operation.name} ${perSecond} times a second`;
-    return lastFor(text, pick(random, [30, 120, 300]), () => [{ operation, status, perSecond }]);
+    const [seconds, addresses] = [pick(random, [30, 120, 300]), pick(random, [1, 50])];
+    const text = `a scraper with ${addresses === 1 ? 'one address' : `${addresses} addresses`} gets ${status} from ${operation.name} ${perSecond} times a second`;
+    return lastFor(text, seconds, addresses, () => [{ operation, status, perSecond }]);
   },
   mistakes: (_, operation) =>
-    lastFor(`a user is refused by ${operation.name} every 4 s`, 24, () => [
+    lastFor(`a user is refused by ${operation.name} every 4 s`, 24, 1, () => [
       { operation, status: 409, perSecond: 0.25 },
     ]),
   evening(random) {
@@ -77,7 +86,7 @@ const CHANGES: Readonly<Record<string, Draw>> = {
   ci(random, first, { operations }) {
     const perSecond = drawMagnitude(random, 5, 100);
     const text = `a CI run sends ${perSecond} requests a second each to ${first.name} and to an unused operation, and a third get 404`;
-    return lastFor(text, pick(random, [30, 120]), () =>
+    return lastFor(text, pick(random, [30, 120]), 1, () =>
       [first, operations.at(-1)!].flatMap((operation) => [
         { operation, status: 200, perSecond: (2 * perSecond) / 3 },
         { operation, status: 404, perSecond: perSecond / 3 },
@@ -95,7 +104,9 @@ const CHANGES: Readonly<Record<string, Draw>> = {
   sale(random, operation) {
     const times = pick(random, [2, 5, 20]);
     const text = `in a sale, ${operation.name} refuses ${times} times its usual requests with 409, and as many as ever succeed`;
-    return lastFor(text, pick(random, [60, 300]), (usual) => [{ operation, status: 409, perSecond: times * usual }]);
+    return lastFor(text, pick(random, [60, 300]), undefined, (usual) => [
+      { operation, status: 409, perSecond: times * usual },
+    ]);
   },
 };
 

@@ -1,4 +1,4 @@
-/** Checks the generated systems and the model of the agent, so that a broken property points at the product. */
+/** Checks the generated systems and their heartbeats, so that a broken property points at the product. */
 import { type Beat, beatSchema } from '@muster/contracts';
 import { findProvenAt } from './allowances.js';
 import type { Form, Loss } from './loss.js';
@@ -17,6 +17,8 @@ const SYSTEM: System = {
   })),
   operations: [ORDERS, { ...ORDERS, name: 'files' }],
   isWrapping: true,
+  view: 'each',
+  forwardsCredentials: false,
   bystanderCount: 0,
   burstTimesMax: 1,
   secondOfDay: 6 * 3600,
@@ -48,11 +50,11 @@ test.each<Form>(['failure', 'refusal', 'hanging', 'missing-reply', 'absent'])(
 
 test('an error reply counts as refused at the handler and its caller, and not at a gateway that answers 200', () => {
   const { play, findResults } = playLoss(makeLoss('refusal'));
-  expect(['gateway', 'shop', 'worker'].map((service) => findResults(service)?.refused)).toEqual([
-    undefined,
-    countLost(play),
-    countLost(play),
-  ]);
+  const countRefused = (service: string): number => {
+    const { refused = 0, unmatched = 0 } = findResults(service) ?? {};
+    return refused - unmatched;
+  };
+  expect(['gateway', 'shop', 'worker'].map(countRefused)).toEqual([0, countLost(play), countLost(play)]);
 });
 
 test('a missing reply is a timeout of the call to the pattern, and no failure of the handler', () => {

@@ -1,5 +1,6 @@
 /** Plays one system on virtual time. Second 0 is the end of the calm time, in which the leader learns what is usual. */
 import type { Beat, Problem } from '@muster/contracts';
+import { createGroup, createVisitors } from '../member/clients.js';
 import { SeededRandom } from '../seeded-random.js';
 import { type Period, unixMsOf } from '../week/calendar.js';
 import { Cluster } from './cluster.js';
@@ -122,32 +123,37 @@ export class Play {
   private advance(seconds: number): void {
     const step = { from: this.now, until: this.now + seconds };
     for (const [at, demand] of this.demands.entries()) {
-      const mean = demand.takeMean(step);
-      this.serveUsual(demand, mean * (this.change?.factor?.(demand.operation, step.from) ?? 1), step);
-      if (at === 0) this.serveExtras(mean / seconds, step);
+      const perSecond = demand.takeRate(step);
+      this.serveUsual(demand, perSecond * (this.change?.factor?.(demand.operation, step.from) ?? 1), step);
+      if (at === 0) this.serveExtras(perSecond, step);
     }
     this.cluster.sendHeartbeats(step);
     this.now = step.until;
   }
 
-  private serveUsual(demand: Demand, mean: number, step: Period): void {
+  private serveUsual(demand: Demand, perSecond: number, step: Period): void {
     const { cluster, loss } = this;
     const { operation } = demand;
-    const { good, mistaken } = demand.drawRequests(mean);
+    const { good, mistaken } = demand.drawRequests(perSecond, step);
+    const visitors = createVisitors('users', perSecond);
     const isLosing = loss !== undefined && isHit(loss, operation);
     const lost = isLosing ? demand.drawLost(good, loss.share) : 0;
     if (step.from >= 0) this.truths.push({ ...step, operation, succeeded: good - lost, lost, mistaken });
     if (isLosing && loss.form === 'absent') return;
-    cluster.serve(operation, 200, good - lost, step);
-    cluster.serve(operation, operation.refusedStatus, mistaken, step);
-    if (isLosing) cluster.serve(operation, loss, lost, step);
+    cluster.serve(operation, 200, good - lost, step, visitors);
+    cluster.serve(operation, operation.refusedStatus, mistaken, step, visitors);
+    if (isLosing) cluster.serve(operation, loss, lost, step, visitors);
   }
 
   private serveExtras(usualPerSecond: number, step: Period): void {
-    for (const { operation, status, perSecond } of this.change?.extras?.(step.from, usualPerSecond) ?? []) {
+    const { change } = this;
+    for (const { operation, status, perSecond } of change?.extras?.(step.from, usualPerSecond) ?? []) {
+      const clients = change?.clientCount
+        ? createGroup('extras', change.clientCount)
+        : createVisitors('users', perSecond);
       const count = this.random.poisson(perSecond * (step.until - step.from));
-      if (operation === undefined) this.cluster.serveUnmatched(count);
-      else this.cluster.serve(operation, status, count, step);
+      if (operation === undefined) this.cluster.serveUnmatched(count, step, clients);
+      else this.cluster.serve(operation, status, count, step, clients);
     }
   }
 

@@ -1,5 +1,6 @@
 /** Generates the healthy system of a seed: its hops, their members, and the operations that pass through them. */
 import { DIGEST_LENGTH } from '@muster/contracts';
+import { drawServiceView, type ServiceView } from '../member/clients.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { DAY } from '../week/calendar.js';
 
@@ -30,6 +31,9 @@ export interface System {
   readonly operations: readonly Operation[];
   /** True if the gateway answers 200, whatever the next hop has answered. */
   readonly isWrapping: boolean;
+  readonly view: ServiceView;
+  /** True if the hops pass the user's credentials on. Otherwise the clients of a hop are the members before it. */
+  readonly forwardsCredentials: boolean;
   /** Healthy services that have nothing to do with the hops. */
   readonly bystanderCount: number;
   /** A burst multiplies the rate of one operation, or of all, by at most this factor. */
@@ -40,7 +44,9 @@ export interface System {
 
 const CHAINS = [['shop'], ['shop'], ['gateway', 'shop'], ['gateway', 'worker'], ['gateway', 'shop', 'worker']] as const;
 const NAMES = ['orders', 'files', 'seats', 'carts', 'users', 'search'];
-const PER_SECOND = { least: 0.1, most: 300 };
+/** Each request is counted on its own and costs time, so only a few systems are large. */
+const PER_SECOND = { least: 0.1, most: 30, mostIfLarge: 300 };
+const LARGE_CHANCE = 0.05;
 
 export const pick = <T>(random: SeededRandom, items: readonly T[]): T => items[random.nextInt(items.length)]!;
 
@@ -66,20 +72,20 @@ export function generateSystem(seed: number, random: SeededRandom, perSecondMin 
     memberCount: pick(random, [1, 1, 2, 2, 3, 4]),
     hasHandlers: service === 'worker',
   }));
+  const most = random.fork('size').chance(LARGE_CHANCE) ? PER_SECOND.mostIfLarge : PER_SECOND.most;
   const operations = random
     .sample(NAMES, 2 + random.nextInt(NAMES.length - 1))
     .map((name, at) =>
-      generateOperation(
-        random,
-        name,
-        drawMagnitude(random, at === 0 ? perSecondMin : PER_SECOND.least, PER_SECOND.most),
-      ),
+      generateOperation(random, name, drawMagnitude(random, at === 0 ? perSecondMin : PER_SECOND.least, most)),
     );
+  const ofClients = random.fork('clients');
   return {
     seed,
     hops,
     operations,
     isWrapping: hops.length > 1 && random.chance(0.5),
+    view: drawServiceView(ofClients),
+    forwardsCredentials: ofClients.chance(0.5),
     bystanderCount: 0,
     burstTimesMax: pick(random, [1, 2, 4]),
     secondOfDay: random.nextInt(DAY),
@@ -97,10 +103,14 @@ export function nameSeries({ name, method }: Operation, { service, hasHandlers }
 /** Stands for the digest of the operation's message pattern. */
 export const nameDigest = ({ name }: Operation): string => name.padEnd(DIGEST_LENGTH, '0').slice(-DIGEST_LENGTH);
 
-export function formatSystem({ hops, operations, isWrapping, bystanderCount, burstTimesMax }: System): string[] {
+export function formatSystem(system: System): string[] {
+  const { hops, operations, isWrapping, view, forwardsCredentials, bystanderCount, burstTimesMax } = system;
   const chain = hops.map(({ service, memberCount }) => `${service} (${memberCount})`).join(' -> ');
   const traits = [
     isWrapping && 'the gateway always answers 200',
+    view === 'proxy' && 'all requests have one client',
+    view === 'mixed' && 'some members tell no clients',
+    hops.length > 1 && forwardsCredentials && 'credentials are passed on',
     burstTimesMax > 1 && `bursts of up to ${burstTimesMax} times`,
     bystanderCount > 0 && `${bystanderCount} other services`,
   ];

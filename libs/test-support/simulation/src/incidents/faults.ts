@@ -1,7 +1,6 @@
 /** The injected faults, and the correct causes for each. */
 import type { FailureClass, Problem } from '@muster/contracts';
-import { type Database, type Fleet, placeOf, refused, type Service, targetOf } from './fleet.js';
-import type { Result } from './process.js';
+import { type Database, type Fleet, placeOf, refused, type Result, type Service, targetOf } from './fleet.js';
 
 export interface Fault {
   /** The services and databases that it breaks. */
@@ -61,7 +60,7 @@ export const FAULTS: Readonly<Record<string, (fleet: Fleet) => Fault | null>> = 
   'a service hangs': (fleet) => ofService(fleet, () => HANGS),
   'a service is killed'(fleet) {
     const service = fleet.pick(fleet.services.filter(({ agent }) => agent !== 'none'));
-    return of(service, (isOn) => service.processes.forEach((process) => (process.isDead = isOn)));
+    return of(service, (isOn) => service.processes.forEach((process) => (process.isServing = !isOn)));
   },
   'a connection is cut'(fleet) {
     const edges = edgesOf(fleet);
@@ -87,7 +86,7 @@ export const FAULTS: Readonly<Record<string, (fleet: Fleet) => Fault | null>> = 
       parts,
       keys: [`host/${host}`],
       isCause: ({ key }) => key === `host/${host}`,
-      set: (isOn) => parts.flatMap(processesOf).forEach((one) => (one.isDead = isOn)),
+      set: (isOn) => parts.flatMap(processesOf).forEach((one) => (one.isServing = !isOn)),
     };
   },
 };

@@ -1,6 +1,14 @@
 /** A random fleet whose requests are played one by one, with retries, caches, fallbacks and time limits. */
+import { deriveClientKey } from '@muster/counting';
+import { createVisitors } from '../member/clients.js';
+import { Member } from '../member/member.js';
+import type { Call as MadeCall, Failure } from '../member/work.js';
 import type { SeededRandom } from '../seeded-random.js';
-import { type Failure, Process, type Result } from './process.js';
+
+export interface Result {
+  readonly ms: number;
+  readonly failure?: Failure | undefined;
+}
 
 export interface Database {
   readonly url: string;
@@ -23,7 +31,7 @@ export interface Route {
 
 export interface Service {
   readonly name: string;
-  readonly processes: readonly Process[];
+  readonly processes: readonly Member[];
   readonly routes: Route[];
   /** `old` reports no calls and no routes. With `none` it is no member. */
   readonly agent: 'new' | 'old' | 'none';
@@ -31,11 +39,12 @@ export interface Service {
   readonly passOn: (failure: Failure) => Failure;
   /** Addresses that it cannot connect to. */
   readonly cutOff: Set<Service | Database>;
-  fault?: ((route: Route, process: Process) => Result | undefined) | undefined;
+  fault?: ((route: Route, process: Member) => Result | undefined) | undefined;
 }
 
 const TIMEOUT_MS = 2000;
 const ORDINARY = { share: 0.003, failure: { class: 'other', code: '500', error: 'Error: an ordinary error' } } as const;
+const ABANDONED: Failure = { class: 'timeout', code: 'abandoned' };
 const STYLES: readonly Service['passOn'][] = [
   ({ code }) => (code === 'timeout' ? { class: 'timeout', code: '504' } : { class: 'remote', code: '502' }),
   ({ class: failureClass, code, error }) => ({
@@ -47,6 +56,15 @@ const STYLES: readonly Service['passOn'][] = [
   () => ({ class: 'other', code: '500' }),
 ];
 
+const VISITORS = createVisitors('users', 3);
+const TWO_HOURS_AGO = -7200;
+
+export const startMember = (
+  service: string,
+  nodeId: string,
+  tags: Record<string, string>,
+  startedAt = TWO_HOURS_AGO,
+): Member => new Member({ service, nodeId, tags, startedAt });
 export const placeOf = (url: string): string => url.slice(url.indexOf('//') + 2);
 export const refused = (url: string): Result => ({
   ms: 1,
@@ -58,12 +76,14 @@ export class Fleet {
   readonly services: Service[] = [];
   readonly databases: Database[];
   second = 0;
+  private readonly ofClients: SeededRandom;
 
   constructor(
     readonly random: SeededRandom,
     size: number,
     routesPerService = 3,
   ) {
+    this.ofClients = random.fork('clients');
     this.databases = Array.from({ length: Math.ceil(size / 6) }, (_, at) => ({
       url: at % 3 === 2 ? `redis://cache${at}:6379` : `postgres://db${at}:5432`,
     }));
@@ -98,7 +118,9 @@ export class Fleet {
   step(): void {
     this.second += 1;
     for (const { routes } of this.services)
-      for (const route of routes) for (let left = 2 + this.random.nextInt(3); left > 0; left--) this.serve(route);
+      for (const route of routes)
+        for (let left = 2 + this.random.nextInt(3); left > 0; left--)
+          this.serve(route, VISITORS(this.ofClients, this.second));
   }
 
   private serviceOf(name: string, size: number): Service {
@@ -106,26 +128,25 @@ export class Fleet {
     const hosts = Array.from({ length: Math.max(4, size >> 1) }, (_, at) => `h${at}`);
     const processes = random
       .sample(hosts, 2 + random.nextInt(3))
-      .map((host, at) => new Process(name, `${name}-${at}`, { host, version: '1' }));
+      .map((host, at) => startMember(name, `${name}-${at}`, { host, version: '1' }));
     const agent = this.services.length < 3 || random.chance(0.9) ? 'new' : random.chance(0.5) ? 'old' : 'none';
     return { name, processes, routes: [], agent, passOn: this.pick(STYLES), cutOff: new Set() };
   }
 
   /** Through a load balancer, which leaves out the dead. */
-  private serve(route: Route): Result {
+  private serve(route: Route, client: number): Result {
     const { service, name } = route;
-    const alive = service.processes.filter(({ isDead }) => !isDead);
+    const alive = service.processes.filter(({ isServing }) => isServing);
     if (alive.length === 0) return refused(`http://${service.name}:80`);
     const process = this.pick(alive);
-    const { ms, failure } = service.fault?.(route, process) ?? this.handle(route, process);
-    process.answered(name, this.second, {
-      ms,
-      failure: ms >= TIMEOUT_MS ? { class: 'timeout', code: 'abandoned' } : failure,
-    });
+    const calls: MadeCall[] = [];
+    const { ms, failure } = service.fault?.(route, process) ?? this.handle(route, process, calls);
+    process.finish({ name, ms, calls, answer: ms >= TIMEOUT_MS ? ABANDONED : (failure ?? 200) }, this.second, client);
     return { ms, failure: failure && { class: 'remote', code: failure.code } };
   }
 
-  private handle({ service, calls }: Route, process: Process): Result {
+  /** Adds each attempt to `made`. */
+  private handle({ service, calls }: Route, process: Member, made: MadeCall[]): Result {
     let ms = 2;
     for (const call of calls) {
       let failure: Failure | undefined;
@@ -135,6 +156,7 @@ export class Fleet {
         left = failure ? left - 1 : 0
       ) {
         const result = this.attempt(service, call, process);
+        made.push(result);
         ms += result.ms;
         ({ failure } = result);
       }
@@ -143,17 +165,16 @@ export class Fleet {
     return { ms, failure: this.random.chance(ORDINARY.share) ? ORDINARY.failure : undefined };
   }
 
-  private attempt(from: Service, call: Call, process: Process): Result {
+  private attempt(from: Service, call: Call, process: Member): MadeCall {
     const { to } = call;
     const url = 'url' in to ? to.url : `http://${to.service.name}:80`;
     const answer = from.cutOff.has(targetOf(call))
       ? refused(url)
       : 'url' in to
         ? (to.fault ?? { ms: 1 })
-        : this.serve(to);
+        : this.serve(to, deriveClientKey(process.record.nodeId));
     const result: Result =
       answer.ms >= TIMEOUT_MS ? { ms: TIMEOUT_MS, failure: { class: 'timeout', code: 'timeout' } } : answer;
-    process.called(url, this.second, result);
-    return result;
+    return { to: url, ...result };
   }
 }

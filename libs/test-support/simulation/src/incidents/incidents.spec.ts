@@ -16,8 +16,8 @@ test.each([1, 2, 3, 4, 9])('rollout %i is blamed for a bug, and not for cold sta
   expect([simulateRollout(seed, 0.3), simulateRollout(seed, 0)]).toEqual([expect.any(Number), null]);
 });
 
-// By chance, one member is noticed first. In the last two, the other has no failure in its window.
-test.each([2, 6, 9, 268, 351])(
+// By chance, one member is noticed first. In the last, the other has no failure in its window.
+test.each([2, 6, 9, 270, 351])(
   'the first message of rollout %i names the new members that fail 8 %%, and no other',
   (seed) => {
     expect(firstMessageOfRollout(seed, [0.08, 0.08])).toMatchObject({

@@ -1,8 +1,9 @@
 /** The leader's part, from the real cores: marks, reports, problems and notifications. Only the verdict on a crash is given. */
 import { MemoryLeader, type ProblemNotification } from '@muster/problems';
+import { Marks } from '../member/marks.js';
+import type { Member } from '../member/member.js';
+import { unixMsOf } from '../week/calendar.js';
 import type { Fleet, Service } from './fleet.js';
-import { Marks } from './marks.js';
-import { type Process, START_UNIX_MS } from './process.js';
 
 type Running = Pick<Service, 'agent' | 'processes'>;
 type Observed = Pick<Fleet, 'second' | 'random' | 'step'> & { readonly services: readonly Running[] };
@@ -19,11 +20,11 @@ export class Leader {
   }
 
   get messages(): { readonly second: number; readonly notifications: readonly ProblemNotification[] }[] {
-    return this.problems.messages.map((one) => ({ ...one, second: (one.atUnixMs - START_UNIX_MS) / 1000 }));
+    return this.problems.messages.map((one) => ({ ...one, second: (one.atUnixMs - unixMsOf(0)) / 1000 }));
   }
 
   private get nowUnixMs(): number {
-    return START_UNIX_MS + this.fleet.second * 1000;
+    return unixMsOf(this.fleet.second);
   }
 
   run(seconds: number): void {
@@ -56,8 +57,9 @@ export class Leader {
     this.problems.tick({ nowMs: nowUnixMs, nowUnixMs, facts });
   }
 
-  private hear(service: Running, process: Process): void {
-    const { record, isDead } = process;
+  private hear(service: Running, process: Member): void {
+    const { record } = process;
+    const isDead = !process.isServing;
     if (isDead !== (record.status === 'DOWN'))
       process.record = {
         ...record,
@@ -66,8 +68,11 @@ export class Leader {
         failing: undefined,
         changedAtUnixMs: this.nowUnixMs,
       };
-    if (isDead || this.fleet.random.chance(LOST_HEARTBEATS)) return;
-    const beat = process.beat(this.fleet.second, service.agent === 'old');
+    if (isDead) return;
+    const beat = process.beat({ from: this.fleet.second - 1, until: this.fleet.second });
+    if (this.fleet.random.chance(LOST_HEARTBEATS)) return;
+    const { count = 0, failed = 0, status } = beat.results ?? {};
+    if (service.agent === 'old') beat.results = { count, failed, status };
     this.problems.take({ kind: 'beat', beat, nowMs: this.nowUnixMs });
     this.marks.take(process, service.processes, beat, this.nowUnixMs);
   }

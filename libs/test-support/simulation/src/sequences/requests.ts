@@ -1,9 +1,12 @@
-/** Draws the requests of a period as counts, gives each its fate by the faults, and lets the agents count them. */
+/** Draws the requests of a period as counts, gives each its fate by the faults, and lets the members count them. */
+import { drawBackground } from '../member/background.js';
+import { computeVisitedMean, createVisitors } from '../member/clients.js';
+import type { Member } from '../member/member.js';
+import { type Failure, UNROUTED, type Work } from '../member/work.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { Period } from '../week/calendar.js';
-import type { Batch, Member } from '../week/member.js';
-import { type Answer, bug, type Failure, REFUSED, TIMEOUT } from '../week/services.js';
-import type { DatabaseCondition, Fault, Part, Route } from './sequence.js';
+import { bug, REFUSED, TIMEOUT } from '../week/services.js';
+import { type DatabaseCondition, type Fault, type Part, type Route, ROUTES, type Scene } from './sequence.js';
 
 export type Faults = ReadonlyMap<Part, Fault>;
 
@@ -20,9 +23,10 @@ interface Query {
   readonly failure?: Failure;
 }
 
+const BILLING = { route: 'GET /invoices', perSecond: 2 };
 const OWN_MS = 8;
 const USUAL_QUERY: Query = { ms: 6 };
-const rejectQuery = (kind: string, code: string, message: string): Query => ({
+const rejectQuery = (kind: Failure['class'], code: string, message: string): Query => ({
   ms: 2,
   failure: { class: kind, code, error: `DatabaseError: ${message}` },
 });
@@ -36,70 +40,61 @@ const QUERIES: Readonly<Record<DatabaseCondition, Query>> = {
   slow: { ms: 900 },
 };
 
-const makeBatch = (count: number, ms: number, answer: Answer = 200, uses: Batch['uses'] = []): Batch => ({
-  count,
-  ms,
-  answer,
-  uses,
-  isHarmed: false,
-});
-
 export class Requests {
-  private period: Period = { from: 0, until: 0 };
-  /** Work counts when it ends. */
-  private pending: { readonly endsAt: number; readonly count: () => void }[] = [];
-
   constructor(
     private readonly random: SeededRandom,
     private readonly faults: Faults,
-    private readonly usualShare: number,
+    private readonly scene: Scene & { readonly seed: number },
   ) {}
 
-  begin(period: Period): void {
-    this.period = period;
-    for (const { endsAt, count } of this.pending) if (endsAt <= period.until) count();
-    this.pending = this.pending.filter(({ endsAt }) => endsAt > period.until);
+  serveShop(servers: readonly Server[], period: Period): void {
+    const { random, scene } = this;
+    const visitors = createVisitors('shop', scene.perSecond);
+    for (const route of ['checkout', 'search'] as const) {
+      const mean = computeVisitedMean(`${scene.seed} ${route}`, scene.perSecond, period) / servers.length;
+      for (const server of servers)
+        for (const [work, count] of this.drawFates(server, route, random.poisson(mean)))
+          server.member.receive(work, count, period, visitors);
+    }
+    const access = this.faults.get('access');
+    for (const { work, count, clients } of drawBackground(scene.seed, period, random)) {
+      const answer = access?.kind === 'refusal' && work.name !== UNROUTED ? access.status : work.answer;
+      servers[random.nextInt(servers.length)]?.member.receive({ ...work, answer }, count, period, clients);
+    }
+  }
+
+  serveBilling(member: Member, url: string, period: Period): void {
+    const { route, perSecond } = BILLING;
+    const count = this.random.poisson(perSecond * (period.until - period.from));
+    member.receive(this.query(route, url, OWN_MS), count, period, createVisitors('billing', perSecond));
   }
 
   /** A request is refused first, then meets the bugs, and only then calls the database. */
-  serveShop(server: Server, route: Route, name: string, perSecond: number): void {
-    const { member, release, isBad, databaseUrl } = server;
+  private drawFates({ release, isBad, databaseUrl }: Server, route: Route, total: number): [Work, number][] {
     const [access, version, own] = [this.faults.get('access'), this.faults.get('version'), this.faults.get(route)];
-    let left = this.drawCount(perSecond);
-    const answer = (share: number, result: Answer): void => {
+    const name = ROUTES[route];
+    const fates: [Work, number][] = [];
+    let left = total;
+    const answer = (share: number, result: Work['answer']): void => {
       const count = this.random.binomial(left, share);
       left -= count;
-      if (count > 0) member.worked(name, makeBatch(count, OWN_MS, result), this.period.until);
+      fates.push([{ name, answer: result, ms: OWN_MS }, count]);
     };
     const throwAt = (place: string): Failure => ({ ...bug(place), at: `${place} (${place}.js:${41 + release})` });
     if (access?.kind === 'refusal') answer(1, access.status);
     if (isBad && version?.kind === 'bad-version') answer(version.share, throwAt('session'));
     if (own?.kind === 'bug') answer(own.share, throwAt(own.place));
-    if (this.usualShare > 0) answer(this.usualShare, throwAt('locale'));
-    this.query(member, name, databaseUrl, makeBatch(left, own?.kind === 'slow-route' ? own.ms : OWN_MS));
+    if (this.scene.usualShare > 0) answer(this.scene.usualShare, throwAt('locale'));
+    return [...fates, [this.query(name, databaseUrl, own?.kind === 'slow-route' ? own.ms : OWN_MS), left]];
   }
 
-  serveBilling(member: Member, work: { readonly route: string; readonly perSecond: number }, url: string): void {
-    this.query(member, work.route, url, makeBatch(this.drawCount(work.perSecond), OWN_MS));
-  }
-
-  private drawCount(perSecond: number): number {
-    return this.random.poisson(perSecond * (this.period.until - this.period.from));
-  }
-
-  private query(member: Member, name: string, to: string, { count, ms: ownMs }: Batch): void {
-    if (count === 0) return;
+  private query(name: string, to: string, ownMs: number): Work {
     const fault = this.faults.get('database');
-    const { ms, failure } = fault?.kind === 'database' ? QUERIES[fault.condition] : USUAL_QUERY;
-    const answer = failure && { ...failure, code: '500', via: to };
-    const work = makeBatch(count, failure ? ms : ms + ownMs, answer, [{ to, ms }]);
-    this.countAfter(ms, () => member.called(to, makeBatch(count, ms, failure), this.period.until));
-    this.countAfter(work.ms, () => member.worked(name, work, this.period.until));
-  }
-
-  private countAfter(ms: number, count: () => void): void {
-    const endsAt = this.period.from + ms / 1000;
-    if (endsAt <= this.period.until) count();
-    else this.pending.push({ endsAt, count });
+    const query = fault?.kind === 'database' ? QUERIES[fault.condition] : USUAL_QUERY;
+    const { ms, failure } = query;
+    const calls = [{ to, ...query }];
+    return failure
+      ? { name, answer: { ...failure, code: '500' }, ms, calls }
+      : { name, answer: 200, ms: ms + ownMs, calls };
   }
 }

@@ -4,16 +4,16 @@
  */
 import { type Beat, type ConsumerGroup, PEERS_EVERY_MS } from '@muster/contracts';
 import type { Input, Tick } from '@muster/problems';
-import { Marks } from '../incidents/marks.js';
+import { drawServiceView, findView, type ServiceView } from '../member/clients.js';
+import { Marks } from '../member/marks.js';
+import { Member } from '../member/member.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { type Period, unixMsOf } from '../week/calendar.js';
-import { Member } from '../week/member.js';
 import { type Faults, Requests } from './requests.js';
-import { type Fault, findPart, type Part, ROUTES, type Scene } from './sequence.js';
+import { type Fault, findPart, type Part, type Sequence } from './sequence.js';
 
 const DATABASE_URLS = { first: 'postgres://db:5432', second: 'postgres://pg-primary:5432' };
 const DATABASE_IP = '10.0.0.5';
-const BILLING = { route: 'GET /invoices', perSecond: 2 };
 const SECONDS = { betweenReplacements: 4, joining: 3, untilForgotten: 60 };
 
 /** The place of one member of the shop. */
@@ -31,6 +31,7 @@ export class Shop {
   private readonly billing: Member | undefined;
   private readonly marks = new Marks();
   private readonly requests: Requests;
+  private readonly view: ServiceView;
   private readonly peersSentAt = new WeakMap<Member, number>();
   private databaseUrl = DATABASE_URLS.first;
   private release = 0;
@@ -39,11 +40,12 @@ export class Shop {
 
   /** Billing is left out of sequences that do not need it, because each member costs time. */
   constructor(
-    private readonly scene: Scene & { readonly hasBilling: boolean },
+    scene: Sequence & { readonly hasBilling: boolean },
     private readonly random: SeededRandom,
     private readonly take: (input: Exclude<Input, Tick>) => void,
   ) {
-    this.requests = new Requests(random, this.faults satisfies Faults, scene.usualShare);
+    this.requests = new Requests(random, this.faults satisfies Faults, scene);
+    this.view = drawServiceView(random.fork('clients'));
     this.slots = Array.from({ length: scene.memberCount }, () => this.startSlot(0, false));
     this.billing = scene.hasBilling ? this.start('billing', '1.0', 'billing-1') : undefined;
   }
@@ -79,14 +81,12 @@ export class Shop {
   play(period: Period): void {
     this.crashAndRestart();
     this.replaceNextMember();
-    this.requests.begin(period);
     const serving = this.slots.filter(({ member }) => member.isServing);
-    for (const { member, release, isBad } of serving) {
-      const server = { member, release, isBad, databaseUrl: this.databaseUrl };
-      for (const route of ['checkout', 'search'] as const)
-        this.requests.serveShop(server, route, ROUTES[route], this.scene.perSecond / serving.length);
-    }
-    if (this.billing) this.requests.serveBilling(this.billing, BILLING, DATABASE_URLS.second);
+    this.requests.serveShop(
+      serving.map((slot) => ({ ...slot, databaseUrl: this.databaseUrl })),
+      period,
+    );
+    if (this.billing) this.requests.serveBilling(this.billing, DATABASE_URLS.second, period);
     this.now = period.until;
     const peers = serving.map(({ member }) => member);
     for (const member of this.members.values())
@@ -96,7 +96,7 @@ export class Shop {
 
   private report(member: Member, peers: readonly Member[], period: Period): void {
     const nowUnixMs = unixMsOf(this.now);
-    const beat = member.beat(period);
+    const beat = member.play(period, this.random);
     this.addPeers(member, beat);
     this.take({ kind: 'beat', nowMs: 1000 * this.now, beat });
     if (member.record.status !== 'JOINING') this.marks.take(member, peers, beat, nowUnixMs);
@@ -151,7 +151,8 @@ export class Shop {
   }
 
   private start(service: string, version: string, nodeId: string): Member {
-    const member = new Member(service, nodeId, version, this.now, this.random);
+    const view = findView(this.view, this.startCount);
+    const member = new Member({ service, nodeId, tags: { version }, startedAt: this.now, view });
     this.members.set(nodeId, member);
     return member;
   }

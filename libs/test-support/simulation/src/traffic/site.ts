@@ -1,10 +1,11 @@
 /** One service behind a round-robin balancer, with a leader that watches it, on virtual time. */
 import type { Beat } from '@muster/contracts';
+import { classOfStatus, deriveClientKey } from '@muster/counting';
 import { MemoryLeader, type Watched } from '@muster/problems';
-import { Marks } from '../incidents/marks.js';
-import { START_UNIX_MS } from '../incidents/process.js';
+import { Marks } from '../member/marks.js';
+import { Member } from '../member/member.js';
+import { SIGHT, UNROUTED, type Work } from '../member/work.js';
 import type { LoggedRequest } from './access-log.js';
-import { CountingMember, SIGHT } from './counting-member.js';
 import { copyDeeply } from './copy-deeply.js';
 
 /** One notification that the receiver has got. */
@@ -21,13 +22,22 @@ export interface Heard {
 /** These are the defaults of a coordinator. */
 const SETTINGS = { receiver: 'team', closeAfterMs: 30_000, waitMs: 5000, repeatMs: 4 * 3_600_000 };
 const FACTS = { brakes: [], groups: [], kafkas: [], bus: null, minMembers: {}, graceMs: 60_000 };
+const START_UNIX_MS = 1_700_000_000_000;
+/** Logs have no durations. */
+const REQUEST_MS = 10;
+
+const toWork = ({ route = UNROUTED, status }: LoggedRequest): Work => ({
+  name: route,
+  answer: status < 500 ? status : { class: classOfStatus(status) ?? 'other', code: String(status) },
+  ms: REQUEST_MS,
+});
 
 export class Site {
   second = 0;
   private readonly leader = new MemoryLeader(SETTINGS);
   private readonly marks = new Marks();
   private readonly departed: Watched[] = [];
-  private members: CountingMember[];
+  private members: Member[];
   private turn = 0;
 
   constructor(private readonly memberCount: number) {
@@ -47,7 +57,7 @@ export class Site {
   release(): void {
     const nowMs = 1000 * this.second;
     for (const member of this.members) {
-      this.hear(member.beat(nowMs, 'left'));
+      this.hear(member.beat({ from: this.second - 1, until: this.second }, 'left'));
       this.departed.push({ ...member.record, status: 'LEFT', changedAtUnixMs: START_UNIX_MS + nowMs });
     }
     this.members = this.startMembers('1.1.0');
@@ -57,11 +67,15 @@ export class Site {
   play(requests: readonly LoggedRequest[]): Heard[] {
     const { members, leader } = this;
     for (const [at, request] of requests.entries())
-      members[this.turn++ % members.length]!.answer(request, 1000 * (this.second + (at + 0.5) / requests.length));
+      members[this.turn++ % members.length]!.finish(
+        toWork(request),
+        this.second + (at + 0.5) / requests.length,
+        deriveClientKey(String(request.client)),
+      );
     const second = ++this.second;
     const [nowMs, nowUnixMs] = [1000 * second, START_UNIX_MS + 1000 * second];
     for (const member of members) {
-      const beat = member.beat(nowMs);
+      const beat = member.beat({ from: second - 1, until: second });
       this.hear(beat);
       this.marks.take(member, members, beat, nowUnixMs);
     }
@@ -80,9 +94,12 @@ export class Site {
       }));
   }
 
-  private startMembers(version: string): CountingMember[] {
-    const start = (_: unknown, at: number) => new CountingMember(`web-${version}-${at}`, version, 1000 * this.second);
-    return Array.from({ length: this.memberCount }, start);
+  private startMembers(version: string): Member[] {
+    const shared = { service: 'web', tags: { version }, startedAt: this.second, originUnixMs: START_UNIX_MS };
+    return Array.from(
+      { length: this.memberCount },
+      (_, at) => new Member({ ...shared, nodeId: `web-${version}-${at}` }),
+    );
   }
 
   private hear(beat: Beat): void {

@@ -1,8 +1,9 @@
 /** Something that happens in the week: what it does to traffic and members. */
+import type { Member } from '../member/member.js';
+import type { MetError } from '../member/work.js';
 import type { Period } from './calendar.js';
 import type { Fleet } from './fleet.js';
-import type { ServiceMember } from './service-member.js';
-import { type Answer, type MetError, SERVICES } from './services.js';
+import { type Answer, SERVICES } from './services.js';
 
 /** With `to` it changes calls, and otherwise work. An absent field matches all. */
 export interface Effect {
@@ -27,6 +28,8 @@ export interface Effect {
   readonly times?: number;
   /** Further work. Only that gets `answer` and `met`. Work that sends a message gets the answer as its reply. */
   readonly perSecond?: number;
+  /** The number of clients that send the further work. Without it, visitors send that work. */
+  readonly clientCount?: number;
 }
 
 /** With its time, in seconds from the start of the event. */
@@ -47,7 +50,7 @@ export interface WeekEvent extends Period, Script {
 export function rollout(service: string, version: string, from = 0, ignoresStop = false): Action[] {
   // The autoscaler may have added one.
   return Array.from({ length: SERVICES[service]!.size + 1 }, (_, at): Action[] => {
-    let old: ServiceMember | undefined;
+    let old: Member | undefined;
     const replace = (fleet: Fleet): void => {
       old = fleet.serving(service).find((one) => one.version !== version);
       if (old === undefined) return;

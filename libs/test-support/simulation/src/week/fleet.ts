@@ -1,10 +1,11 @@
 /** The members of the week and their leader, from the real cores. The verdicts on leaves and crashes are given. */
 import type { Beat } from '@muster/contracts';
 import { MemoryLeader, StepState } from '@muster/problems';
-import { Marks } from '../incidents/marks.js';
+import { drawServiceView, findView } from '../member/clients.js';
+import { Marks } from '../member/marks.js';
+import { Member } from '../member/member.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { DAY, MINUTE, type Period, unixMsOf } from './calendar.js';
-import { ServiceMember } from './service-member.js';
 import { bug, SERVICES } from './services.js';
 
 /** The defaults of a coordinator. */
@@ -24,8 +25,8 @@ export class Fleet {
   now = 0;
   readonly stepState = new StepState();
   readonly leader = new MemoryLeader(SETTINGS, this.stepState);
-  private readonly members = new Map<string, ServiceMember>();
-  private readonly byService = new Map<string, ServiceMember[]>();
+  private readonly members = new Map<string, Member>();
+  private readonly byService = new Map<string, Member[]>();
   private readonly marks = new Marks();
   private startCount = 0;
 
@@ -38,7 +39,7 @@ export class Fleet {
   }
 
   /** The oldest first. */
-  serving(service: string): ServiceMember[] {
+  serving(service: string): Member[] {
     return (this.byService.get(service) ?? []).filter(({ isServing }) => isServing);
   }
 
@@ -46,19 +47,28 @@ export class Fleet {
     service: string,
     version = this.serving(service)[0]?.version ?? '1.0',
     nodeId = `${service}-${++this.startCount}`,
-  ): ServiceMember {
-    const member = new ServiceMember(service, nodeId, version, this.now, this.random);
+  ): Member {
+    const { work } = SERVICES[service]!;
+    const member = new Member({
+      service,
+      nodeId,
+      tags: { version },
+      startedAt: this.now,
+      view: findView(drawServiceView(this.random.fork(service)), this.startCount),
+      usesKafka: work.some(({ reads, sends }) => reads ?? sends),
+      subscriptions: work.map(({ digest = '' }) => digest).join(''),
+    });
     this.members.set(nodeId, member);
     this.byService.set(service, [...this.serving(service), member]);
     return member;
   }
 
-  stop(member: ServiceMember): void {
+  stop(member: Member): void {
     if (!member.hasIgnoredStop) this.hear(member.beat({ from: this.now - 1, until: this.now }, 'left'));
     this.end(member, 'LEFT', 'left');
   }
 
-  crash(member: ServiceMember): void {
+  crash(member: Member): void {
     const { nodeId, service, incarnation } = member.record;
     const { error, at: frames } = bug('config');
     const exit = { nodeId, service, incarnation, error, frames, cause: 'exception', class: 'bug', isAtStart: false };
@@ -77,7 +87,7 @@ export class Fleet {
     for (const [nodeId, member] of this.members) {
       const peers = this.serving(member.record.service);
       const keptMs = 1000 * FORGOTTEN_AFTER[peers.length > 0 ? 'replaced' : 'last'];
-      if (!member.isGone) this.marks.take(member, peers, this.hear(member.beat(step)), nowUnixMs);
+      if (!member.isGone) this.marks.take(member, peers, this.hear(member.play(step, this.random)), nowUnixMs);
       else if (nowUnixMs - member.record.changedAtUnixMs > keptMs && this.members.delete(nodeId))
         this.leader.take({ kind: 'forget', nodeIds: [nodeId] });
     }
@@ -91,7 +101,7 @@ export class Fleet {
     return beat;
   }
 
-  private end(member: ServiceMember, status: 'LEFT' | 'DOWN', reason: string): void {
+  private end(member: Member, status: 'LEFT' | 'DOWN', reason: string): void {
     member.isServing = false;
     member.record = { ...member.record, status, reason, failing: undefined, changedAtUnixMs: unixMsOf(this.now) };
   }

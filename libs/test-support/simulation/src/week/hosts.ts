@@ -1,7 +1,8 @@
 /** Other people's servers: a few get most calls, one in eight is dead, and the rest are away now and then. */
+import type { Failure } from '../member/work.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { DAY, MINUTE, type Period } from './calendar.js';
-import { type Call, type Failure, REFUSED, TIMEOUT, UNAVAILABLE } from './services.js';
+import { type Call, REFUSED, TIMEOUT, UNAVAILABLE } from './services.js';
 
 interface Host {
   readonly to: string;

@@ -1,8 +1,9 @@
 /** The incidents of a week. Each harms users. Every kind comes once, and some twice. */
+import type { Member } from '../member/member.js';
+import type { MetError } from '../member/work.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { type Calendar, HOUR, MINUTE } from './calendar.js';
 import { type Effect, rollout, type Script, type WeekEvent } from './event.js';
-import type { ServiceMember } from './service-member.js';
 import {
   BOOK,
   BOOKKEEPING,
@@ -12,7 +13,6 @@ import {
   DATABASE,
   logged,
   MAIL,
-  type MetError,
   PROVIDER,
   READ_ONLY,
   REFUSED,
@@ -39,7 +39,7 @@ const released =
 const crashed =
   (service: string): Scripted =>
   (seconds) => {
-    let members: ServiceMember[] = [];
+    let members: Member[] = [];
     return {
       actions: [
         [0, (fleet) => (members = fleet.serving(service)).forEach((one) => fleet.crash(one))],

@@ -1,9 +1,10 @@
 /** The events of a week for which nobody wants to be woken. */
+import type { Member } from '../member/member.js';
+import { UNROUTED } from '../member/work.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { type Calendar, DAY, HOUR, isOfficeTime, MINUTE, type Period } from './calendar.js';
 import { type Action, type Effect, rollout, type WeekEvent } from './event.js';
-import type { ServiceMember } from './service-member.js';
-import { ANALYTICS, BAD_DATE, bug, CONTENT, DATABASE, REFUSED, SERVICES } from './services.js';
+import { ANALYTICS, type Answer, BAD_DATE, bug, CONTENT, DATABASE, REFUSED, SERVICES } from './services.js';
 
 const repeated = <T>(count: number, make: (at: number) => T): T[] => Array.from({ length: count }, (_, at) => make(at));
 const event = (name: string, period: Period, ...effects: Effect[]): WeekEvent => ({ name, ...period, effects });
@@ -11,7 +12,7 @@ const ANNOUNCED: readonly Action[] = [[-MINUTE, (fleet) => fleet.announce('depen
 
 /** A process that gets no traffic. */
 function visit(service: string, nodeId: string, from: number, until: number, end: 'stop' | 'crash' = 'stop'): Action[] {
-  let member: ServiceMember;
+  let member: Member;
   return [
     [from, (fleet) => void ((member = fleet.start(service, undefined, nodeId)).isServing = false)],
     [until, (fleet) => fleet[end](member)],
@@ -41,11 +42,13 @@ export function scheduledIn(calendar: Calendar): WeekEvent[] {
     event('load test of a new service', calendar.free(45 * MINUTE, isOfficeTime), {
       service: 'recommendations',
       perSecond: 50,
+      clientCount: 1,
     }),
     event('load test', calendar.free(20 * MINUTE, isOfficeTime), {
       service: 'web',
       route: 'GET /search',
       perSecond: 200,
+      clientCount: 1,
     }),
   ];
 }
@@ -78,11 +81,11 @@ function changesIn(calendar: Calendar): WeekEvent[] {
 export function ordinaryIn(calendar: Calendar, random: SeededRandom): WeekEvent[] {
   const some = (count: number, name: string, seconds: number, effect: Effect): WeekEvent[] =>
     repeated(count, () => event(name, calendar.free(Math.round(seconds * random.between(0.7, 1.3))), effect));
-  const retries = (service: string, route: string, place: string): Effect => ({
-    service,
+  const repeat = (route: string, perSecond: number, answer: Answer, clientCount = 1): Effect => ({
     route,
-    perSecond: 0.5,
-    answer: bug(place),
+    perSecond,
+    answer,
+    clientCount,
   });
   return [
     ...changesIn(calendar),
@@ -108,21 +111,21 @@ export function ordinaryIn(calendar: Calendar, random: SeededRandom): WeekEvent[
       actions: ANNOUNCED,
     })),
     ...some(2, 'big customer searches', 3 * MINUTE, { service: 'search', to: CONTENT.to, share: 0.3, moreMs: 900 }),
-    ...some(5, 'scanner', 5 * MINUTE, { service: 'blog', perSecond: 30, answer: 'unmatched' }),
-    ...some(2, 'guessed passwords', 10 * MINUTE, { route: 'POST /login', perSecond: 15, answer: 401 }),
-    ...some(3, 'crawler of old links', 15 * MINUTE, { service: 'blog', perSecond: 10, answer: 404 }),
-    ...some(3, 'partner beyond its quota', 5 * MINUTE, { route: 'GET /prices', perSecond: 30, answer: 429 }),
+    ...some(5, 'scanner', 5 * MINUTE, { service: 'blog', ...repeat(UNROUTED, 30, 'unmatched') }),
+    ...some(2, 'guessed passwords', 10 * MINUTE, repeat('POST /login', 15, 401, 50)),
+    ...some(3, 'crawler of old links', 15 * MINUTE, repeat('GET /articles/:slug', 10, 404, 50)),
+    ...some(3, 'partner beyond its quota', 5 * MINUTE, repeat('GET /prices', 30, 429)),
     ...some(2, 'newsletter', 15 * MINUTE, { service: 'web', times: 4 }),
     ...some(2, 'campaign for one route', 30 * MINUTE, { route: 'GET /events/:id', times: 8 }),
     ...some(1, 'campaign for one file', 45 * MINUTE, { route: 'GET /files/:id', times: 10, overSeconds: 5 * MINUTE }),
     ...some(2, 'sale of few seats', 10 * MINUTE, { route: 'POST /bookings', perSecond: 40, answer: 409 }),
     ...some(1, 'sale of few goods', 10 * MINUTE, { route: 'PUT /cart', perSecond: 25, answer: 409 }),
-    ...some(5, 'burst of a build server', 2 * MINUTE, { route: 'POST /files', perSecond: 20 }),
-    ...some(2, 'scraper guesses ids', 15 * MINUTE, { route: 'GET /files/:id', perSecond: 12, answer: 404 }),
-    ...some(7, 'one user registers again and again', 30, { route: 'POST /users', perSecond: 0.25, answer: 400 }),
-    ...some(3, 'one client sends bad dates', 2 * MINUTE, { route: 'GET /files/:id', perSecond: 0.3, met: BAD_DATE }),
-    ...some(14, 'old route throws for one client', MINUTE, retries('mobile-api', 'GET /v1/profile', 'avatar')),
-    ...some(14, 'one client retries', 20, retries('web', 'POST /checkout', 'postcode')),
-    ...some(14, 'a job succeeds on retry', 10, retries('thumbnails', 'handler of queue images', 'width')),
+    ...some(5, 'burst of a build server', 2 * MINUTE, { route: 'POST /files', perSecond: 20, clientCount: 1 }),
+    ...some(2, 'scraper guesses ids', 15 * MINUTE, repeat('GET /files/:id', 12, 404)),
+    ...some(7, 'one user registers again and again', 30, repeat('POST /users', 0.25, 400)),
+    ...some(3, 'one client sends bad dates', 2 * MINUTE, { ...repeat('GET /files/:id', 0.3, 200), met: BAD_DATE }),
+    ...some(14, 'old route throws for one client', MINUTE, repeat('GET /v1/profile', 0.5, bug('avatar'))),
+    ...some(14, 'one client retries', 20, repeat('POST /checkout', 0.5, bug('postcode'))),
+    ...some(14, 'a job succeeds on retry', 10, repeat('handler of queue images', 0.5, bug('width'))),
   ];
 }

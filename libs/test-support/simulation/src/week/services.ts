@@ -1,12 +1,11 @@
 /** The services of the week: their work, what it calls, and what is always wrong with it. */
-import { type CountedError, DESTINATION, type Failures } from '@muster/contracts';
+import { DESTINATION } from '@muster/contracts';
+import { IDLE_PER_SECOND, STRAYS } from '../member/clients.js';
+import { type Failure, type MetError, UNROUTED } from '../member/work.js';
 import type { Rhythm } from './rates.js';
 
-export type Failure = Pick<Failures, 'class' | 'code' | 'error' | 'via' | 'at'>;
 /** A number is an HTTP status below 500. `unmatched` is the 404 of a path without a route. */
 export type Answer = Failure | number | 'unmatched';
-/** An error that fails no work: the application catches it, or answers it with a refusal. */
-export type MetError = Omit<CountedError, 'n' | 'refused'>;
 
 export interface Call {
   /** A `*` stands for the number of one of `hosts`. */
@@ -53,7 +52,6 @@ export const bug = (place: string): Failure => ({
   code: '500',
   error: `TypeError: Cannot read properties of undefined (reading '${place}')`,
   at: `${place} (${place}.js:41)`,
-  via: '',
 });
 export const REFUSED: Failure = { class: 'connect', code: 'ECONNREFUSED', error: 'Error: connect ECONNREFUSED' };
 export const RESET: Failure = { class: 'connect', code: 'ECONNRESET', error: 'Error: read ECONNRESET' };
@@ -103,6 +101,11 @@ const work = (name: string, perSecond: number, calls: Call[], ...usual: [Answer,
   calls,
   usual,
 });
+/** A public service has a route that is idle most of the time, and scanners, which get 404 or a redirect. */
+const PUBLIC = [
+  work('GET /help', IDLE_PER_SECOND, []),
+  work(UNROUTED, STRAYS.perSecond, [], [301, STRAYS.redirectedShare], ['unmatched', 1]),
+];
 
 export const SERVICES: Readonly<Record<string, Service>> = {
   web: {
@@ -113,6 +116,7 @@ export const SERVICES: Readonly<Record<string, Service>> = {
       work('GET /account', 3, [SESSION], [302, 0.2]),
       work('POST /login', 0.5, [SESSIONS], [401, 0.15], [303, 1]),
       work('POST /checkout', 1.5, [ORDER, ANALYTICS], [422, 0.05]),
+      ...PUBLIC,
     ],
   },
   'mobile-api': {
@@ -122,13 +126,22 @@ export const SERVICES: Readonly<Record<string, Service>> = {
       work('GET /feed', 12, [SESSION, ANALYTICS], [401, 0.04]),
       work('PUT /cart', 2, [DATABASE], [409, 0.1]),
       work('GET /v1/profile', 0.02, [DATABASE]),
+      ...PUBLIC,
     ],
   },
-  blog: { size: 2, rhythm: 'readers', work: [work('GET /articles/:slug', 8, [CONTENT], [404, 0.03], [301, 0.05])] },
+  blog: {
+    size: 2,
+    rhythm: 'readers',
+    work: [work('GET /articles/:slug', 8, [CONTENT], [404, 0.03], [301, 0.05]), ...PUBLIC],
+  },
   'partner-api': {
     size: 2,
     rhythm: 'partners',
-    work: [work('POST /webhooks/shipping', 7, [DATABASE], [400, 0.01]), work('GET /prices', 4, [CONTENT], [429, 0.05])],
+    work: [
+      work('POST /webhooks/shipping', 7, [DATABASE], [400, 0.01]),
+      work('GET /prices', 4, [CONTENT], [429, 0.05]),
+      ...PUBLIC,
+    ],
   },
   admin: {
     size: 1,
@@ -182,6 +195,7 @@ export const SERVICES: Readonly<Record<string, Service>> = {
       work('GET /account/quota', 0, [DATABASE]),
       work('GET /feed.xml', 1, [CONTENT]),
       work('GET /tips', 1.5, []),
+      ...PUBLIC,
     ],
   },
   'tickets-api': {
@@ -190,6 +204,7 @@ export const SERVICES: Readonly<Record<string, Service>> = {
       work('GET /events/:id', 8, [FIND_EVENT]),
       work('POST /bookings', 3, [BOOK]),
       work('POST /users', 0.01, [REGISTER]),
+      ...PUBLIC,
     ],
   },
   tickets: {
@@ -220,8 +235,4 @@ export const SERVICES: Readonly<Record<string, Service>> = {
   },
 };
 
-export const isHandler = (name: string): boolean => name.startsWith('handler ');
-export const isRequest = (name: string): boolean => !isHandler(name) && !name.startsWith('job ');
-/** Requests and the messages of NestJS count in the totals of a member. */
-export const isInTotals = (name: string): boolean => !name.startsWith('handler of ') && !name.startsWith('job ');
 export const isMessage = (to: string): boolean => to.startsWith(DESTINATION);

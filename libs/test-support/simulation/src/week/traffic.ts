@@ -1,18 +1,18 @@
 /** Draws the work of one step as counts, and follows it through its calls. */
+import { type Clients, computeVisitedMean, createGroup, createVisitors } from '../member/clients.js';
+import type { Member } from '../member/member.js';
+import { type Call as MadeCall, type Failure, isHandler, isRequest, type MetError, UNROUTED } from '../member/work.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { Period } from './calendar.js';
 import type { Effect, WeekEvent } from './event.js';
 import type { Fleet } from './fleet.js';
 import { Hosts } from './hosts.js';
-import { type Batch, failureIn } from './member.js';
 import type { Curve, Rhythm } from './rates.js';
-import { type ServiceMember, topicOf } from './service-member.js';
 import {
   type Answer,
   type Call,
-  type Failure,
+  ERROR_REPLY,
   isMessage,
-  type MetError,
   REFUSED,
   RESET,
   SERVICES,
@@ -23,8 +23,6 @@ import {
 const OWN_MS = 8;
 const COLD = { seconds: 10, ms: 120 };
 const TIMEOUT_MS = 5000;
-/** Longer work is counted in the step in which it ends. */
-const LONG_MS = 2000;
 /** Chronic failures vary up to this factor. Beyond it they would be an incident. */
 const CHRONIC_TIMES_MAX = 3;
 const SERVER_ERROR: Failure = { class: 'remote', code: '500' };
@@ -35,13 +33,30 @@ export interface TrafficListener {
   harmed(key: string, count: number): void;
 }
 
+/** Work or calls with the same fate. */
+interface Batch {
+  readonly count: number;
+  readonly ms: number;
+  readonly answer: Answer;
+  readonly calls: readonly MadeCall[];
+  /** An incident has changed its fate. */
+  readonly isHarmed: boolean;
+  readonly met?: MetError | undefined;
+  /** Replaces the topic to which the work sends. Null: it sends nothing. */
+  readonly sendsTo?: string | null | undefined;
+}
+
+const failureIn = ({ answer }: Batch): Failure | undefined => (typeof answer === 'object' ? answer : undefined);
+/** The topic to which each piece of that work has sent a record. */
+const topicOf = ({ sends }: Work, { answer, sendsTo = sends }: Batch): string | undefined =>
+  answer === 200 ? (sendsTo ?? undefined) : undefined;
 const batchOf = (
   count: number,
   ms: number,
   answer: Answer = 200,
   isHarmed = false,
-  uses: Batch['uses'] = [],
-): Batch => ({ count, ms, answer, uses, isHarmed });
+  calls: Batch['calls'] = [],
+): Batch => ({ count, ms, answer, calls, isHarmed });
 const matches = (effect: Effect, service: string, { name }: Work): boolean =>
   (effect.service ?? service) === service && (effect.route ?? name) === name;
 const workOf = (service: string, route: string | undefined): Work =>
@@ -58,8 +73,9 @@ type Given = Pick<Effect, 'answer' | 'met'>;
 export class Traffic {
   private step: Period = { from: 0, until: 0 };
   private effects: (Effect & { readonly isHarm: boolean; readonly progress: number })[] = [];
-  private pending: { readonly at: number; readonly count: () => void }[] = [];
   private readonly hosts: Hosts;
+  /** Gives each week visits of its own. */
+  private readonly salt: number;
 
   constructor(
     private readonly fleet: Fleet,
@@ -68,6 +84,7 @@ export class Traffic {
     private readonly listener: TrafficListener,
   ) {
     this.hosts = new Hosts(random.fork('hosts'));
+    this.salt = random.nextUint32();
   }
 
   play(step: Period, events: readonly WeekEvent[]): void {
@@ -79,8 +96,6 @@ export class Traffic {
         progress: Math.min(1, (step.until - from) / (one.overSeconds ?? 0)),
       })),
     );
-    for (const { at, count } of this.pending) if (at <= step.until) count();
-    this.pending = this.pending.filter(({ at }) => at > step.until);
     for (const [service, { work, rhythm = 'shoppers' }] of Object.entries(SERVICES))
       for (const one of work) this.arrive(service, one, this.curves[rhythm](step.from));
   }
@@ -92,27 +107,36 @@ export class Traffic {
       step: { from, until },
     } = this;
     const { perSecond = 0, everySeconds = Infinity } = work;
-    let mean = perSecond * level * (until - from);
+    const seconds = until - from;
+    let rate = perSecond * level;
     const effects = this.effects.filter((effect) => matches(effect, service, work));
     for (const effect of effects) {
       const given = (effect.answer ?? effect.met) === undefined ? undefined : effect;
-      if (effect.perSecond) this.serve(service, work, random.poisson(effect.perSecond * (until - from)), given);
-      if (effect.times === 0 && effect.isHarm) listener.harmed(`service/${service}`, mean);
-      mean *= 1 + ((effect.times ?? 1) - 1) * effect.progress;
+      if (effect.perSecond) {
+        const { clientCount } = effect;
+        const clients = clientCount ? createGroup(work.name, clientCount) : createVisitors(service, effect.perSecond);
+        this.serve(service, work, random.poisson(effect.perSecond * seconds), clients, given);
+      }
+      if (effect.times === 0 && effect.isHarm) listener.harmed(`service/${service}`, rate * seconds);
+      rate *= 1 + ((effect.times ?? 1) - 1) * effect.progress;
     }
+    const visitors = createVisitors(work.name === UNROUTED ? 'scanners' : service, rate);
+    let mean = isRequest(work.name)
+      ? computeVisitedMean(`${this.salt} ${service} ${work.name}`, rate, this.step)
+      : rate * seconds;
     for (const effect of effects) {
       if (effect.movedTo === undefined) continue;
       const count = random.poisson(mean * effect.progress);
-      if (effect.answer !== undefined) this.serve(service, work, count, effect);
-      this.serve(service, workOf(service, effect.movedTo), count);
+      if (effect.answer !== undefined) this.serve(service, work, count, visitors, effect);
+      this.serve(service, workOf(service, effect.movedTo), count, visitors);
       mean *= 1 - effect.progress;
     }
     const runs = Math.floor(until / everySeconds) - Math.floor(from / everySeconds);
-    for (const { count, isHarmed } of this.serve(service, work, runs + random.poisson(mean)))
+    for (const { count, isHarmed } of this.serve(service, work, runs + random.poisson(mean), visitors))
       if (isHarmed) listener.harmed(`service/${service}`, count);
   }
 
-  private serve(service: string, work: Work, count: number, given?: Given): Batch[] {
+  private serve(service: string, work: Work, count: number, clients: Clients, given?: Given): Batch[] {
     if (count === 0) return [];
     const members = this.fleet.serving(service);
     const all = members.length === 0 ? [batchOf(count, 1, REFUSED, true)] : [];
@@ -123,10 +147,8 @@ export class Traffic {
       if (own === 0) continue;
       for (const batch of this.handle(member, at === 0, work, own, given)) {
         all.push(batch);
-        this.after(batch.ms, () => {
-          member.finished(work, batch, this.step.until);
-          this.listener.worked(service, batch.count, failureIn(batch) !== undefined);
-        });
+        member.receive(describe(work, batch), batch.count, this.step, clients);
+        this.listener.worked(service, batch.count, failureIn(batch) !== undefined);
       }
     }
     if (all.some(({ isHarmed }) => isHarmed)) this.listener.harmed(`service/${service}`, 0);
@@ -139,13 +161,14 @@ export class Traffic {
     const reader = READERS.get(work.sends ?? '');
     if (reader === undefined) return;
     const count = all.reduce((sum, batch) => sum + (topicOf(work, batch) === work.sends ? batch.count : 0), 0);
-    const harmed = this.serve(reader.service, reader.handler, count).filter(({ isHarmed }) => isHarmed);
+    const keys = createVisitors(reader.service, count / (this.step.until - this.step.from));
+    const harmed = this.serve(reader.service, reader.handler, count, keys).filter(({ isHarmed }) => isHarmed);
     for (const batch of harmed) this.listener.harmed(`service/${reader.service}`, batch.count);
     if (all.some((batch) => batch.isHarmed && topicOf(work, batch) === undefined))
       this.listener.harmed(`service/${reader.service}`, 0);
   }
 
-  private handle(member: ServiceMember, isFirst: boolean, work: Work, count: number, given?: Given): Batch[] {
+  private handle(member: Member, isFirst: boolean, work: Work, count: number, given?: Given): Batch[] {
     if (given !== undefined && !isMessage(work.calls?.[0]?.to ?? ''))
       return [{ ...batchOf(count, OWN_MS, given.answer), met: given.met }];
     const { from } = this.step;
@@ -163,11 +186,8 @@ export class Traffic {
       for (const before of all)
         if (before.answer !== 200) next.push(before);
         else
-          for (const [to, results] of this.call(call, before.count, effects, given))
-            for (const result of results) {
-              this.after(result.ms, () => member.madeCalls(call, to, result, this.step.until));
-              next.push(afterCall(before, to, result, call));
-            }
+          for (const [to, results] of this.call(member, call, before.count, effects, given))
+            for (const result of results) next.push(afterCall(before, to, result, call));
       all = next;
     }
     for (const [answer, share] of work.usual ?? []) {
@@ -178,9 +198,17 @@ export class Traffic {
     return all;
   }
 
-  private call(call: Call, count: number, effects: Traffic['effects'], given?: Given): [string, Batch[]][] {
+  private call(
+    { record }: Member,
+    call: Call,
+    count: number,
+    effects: Traffic['effects'],
+    given?: Given,
+  ): [string, Batch[]][] {
     if (call.service !== undefined) {
-      let all = seenByCaller(this.serve(call.service, workOf(call.service, call.route), count, given), call);
+      // The client of an inner service is the member that calls it.
+      const caller = createGroup(record.nodeId, 1);
+      let all = seenByCaller(this.serve(call.service, workOf(call.service, call.route), count, caller, given), call);
       // Such an effect loses the reply on its way, so the service that was called does not notice it.
       for (const effect of effects) {
         if (effect.to !== call.to) continue;
@@ -213,47 +241,44 @@ export class Traffic {
       if (count < one.count) parts.push(count === 0 ? one : { ...one, count: one.count - count });
       if (count === 0) continue;
       const { met = one.met, sendsTo = one.sendsTo } = effect;
-      parts.push({ ...batchOf(count, ms, answer, one.isHarmed || isHarm, one.uses), met, sendsTo });
+      parts.push({ ...batchOf(count, ms, answer, one.isHarmed || isHarm, one.calls), met, sendsTo });
     }
     return parts;
   }
+}
 
-  private after(ms: number, count: () => void): void {
-    const { from, until } = this.step;
-    const at = ms < LONG_MS ? from : this.random.between(from, until) + ms / 1000;
-    if (at <= until) count();
-    else this.pending.push({ at, count });
-  }
+function describe(work: Work, batch: Batch): Parameters<Member['receive']>[0] {
+  const { answer, ms, calls, met } = batch;
+  if (answer === 'unmatched') return { name: UNROUTED, answer: 404, ms };
+  const isErrorReply = typeof answer === 'number' && answer >= 400 && isHandler(work.name);
+  const topics = { reads: work.reads, sends: topicOf(work, batch) };
+  return { name: work.name, answer, ms, calls, met: met ?? (isErrorReply ? ERROR_REPLY : undefined), ...topics };
 }
 
 function afterCall(before: Batch, to: string, result: Batch, call: Call): Batch {
-  const uses = [...before.uses, { to, ms: result.ms }];
+  const write = result.answer === 200 && result.met === undefined ? call.write : undefined;
+  const calls = [...before.calls, { to, ms: result.ms, failure: failureIn(result), write }];
   const isHarmed = before.isHarmed || result.isHarmed;
   return {
-    ...batchOf(result.count, before.ms + result.ms, answerAfter(to, result, call), isHarmed, uses),
+    ...batchOf(result.count, before.ms + result.ms, answerAfter(result, call), isHarmed, calls),
     met: errorAfter(result, call) ?? before.met,
     sendsTo: before.sendsTo,
   };
 }
 
-function answerAfter(to: string, result: Batch, { isOptional, refusal }: Call): Answer {
+function answerAfter(result: Batch, { isOptional, refusal }: Call): Answer {
   const failure = failureIn(result);
   if (isOptional) return 200;
   if (failure === undefined) return result.answer;
   const error = failure.error ?? `Error: call failed (${failure.code})`;
-  return refusal ?? { class: failure.class, code: '500', via: to, error };
+  return refusal ?? { class: failure.class, code: '500', error };
 }
-
-/** The errors of each call are made once, because members count errors by their identity. */
-const callErrors = new Map<Call, MetError>();
 
 /** An error reply is an error in the sender too. A failed call is counted as an error only behind a refusal. */
 function errorAfter(result: Batch, call: Call): MetError | undefined {
   const isCallFailure = failureIn(result) !== undefined;
   if (isCallFailure ? call.refusal === undefined : result.answer === 200) return result.met;
-  const met = callErrors.get(call) ?? { source: 'call', name: 'Error', via: call.to, isCallFailure };
-  callErrors.set(call, met);
-  return met;
+  return { source: 'call', name: 'Error', via: call.to, isCallFailure };
 }
 
 /** Batches that look alike to the caller become one. Only the sender of a message acts on a refusal. */

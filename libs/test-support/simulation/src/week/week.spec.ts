@@ -1,11 +1,8 @@
 import { type Beat, beatSchema } from '@muster/contracts';
-import { SeededRandom } from '../seeded-random.js';
 import { BurnRate } from './burn-rate.js';
 import { DAY, HOUR } from './calendar.js';
 import { type Alert, type Incident, scoreOf } from './score.js';
-import { REFUSED } from './services.js';
 import { simulateWeek } from './simulate-week.js';
-import { Window } from './window.js';
 
 function firstBeats(seed: number): Beat[] {
   const beats: Beat[] = [];
@@ -36,14 +33,6 @@ describe('the simulated week', () => {
     const sent = sumOf(flows.flatMap(({ outputs }) => outputs));
     expect(sent).toBeGreaterThan(0);
     expect(sumOf(flows.flatMap(({ inputs }) => inputs))).toBe(sent);
-  });
-
-  it('reports the last 10 s of a longer step, and the whole streak', () => {
-    const window = new Window(new SeededRandom(1), 0);
-    window.add(3000, 3000, REFUSED);
-    const { n, failures } = window.close({ from: 0, until: 30 });
-    expect(Math.abs(n - 1000)).toBeLessThan(100);
-    expect(failures).toMatchObject({ failed: n, streak: 3000 });
   });
 
   it('pages by the burn rate after 52 s of a total outage, at 99.9 %', () => {

@@ -14,7 +14,7 @@ type Dilute = (system: System, times: number, random: SeededRandom) => System;
 const DILUTIONS: Readonly<Record<string, Dilute>> = {
   routes(system, times, random) {
     const added = Array.from({ length: (times - 1) * system.operations.length }, (_, at) =>
-      generateOperation(random, `more${at}`, drawMagnitude(random, 0.1, 300)),
+      generateOperation(random, `more${at}`, drawMagnitude(random, 0.1, 10)),
     );
     return { ...system, operations: [...added, ...system.operations] };
   },

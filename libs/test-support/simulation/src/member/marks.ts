@@ -1,9 +1,9 @@
 /** Marks members as failing by their heartbeats, with the real core. */
 import type { Beat } from '@muster/contracts';
 import { faultOf, isSameFault, ResultHistory } from '@muster/evidence';
-import type { Process } from './process.js';
+import type { Member } from './member.js';
 
-type Marked = Pick<Process, 'record'>;
+type Marked = Pick<Member, 'record'>;
 
 export class Marks {
   private readonly histories = new Map<Marked, ResultHistory>();
@@ -21,7 +21,11 @@ export class Marks {
       processes
         .flatMap((other) => (other === process ? [] : (histories.get(other)?.within(30_000) ?? [])))
         .reduce(
-          (sum, one) => ({ members: sum.members + 1, count: sum.count + one.count, failed: sum.failed + one.failed }),
+          (sum, peer) => ({
+            members: sum.members + 1,
+            count: sum.count + peer.count,
+            failed: sum.failed + peer.failed,
+          }),
           { members: 0, count: 0, failed: 0 },
         );
     history.take(results, peers, nowUnixMs);
