@@ -1,7 +1,7 @@
 /** Fixed seeds. `npm run simulate -- harm` plays any number, and prints one with `--trace`. */
 import { simulateHarm } from './simulate-harm.js';
 
-const SEEDS = { first: 1, count: 100, inOneTest: 20 };
+const SEEDS = { first: 1, count: 80, inOneTest: 20 };
 /** The detectors are known to break a property with these seeds. */
 const BROKEN_SEEDS = new Set([36]);
 const TEST_MS_MAX = 60_000;

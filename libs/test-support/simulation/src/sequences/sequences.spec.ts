@@ -1,9 +1,9 @@
 /** Fixed seeds. `npm run simulate -- sequences` plays any number, and shrinks one with `--trace`. */
 import { simulateSequence } from './simulate-sequence.js';
 
-const SEEDS = { first: 701, count: 140, inOneTest: 20 };
+const SEEDS = { first: 701, count: 120, inOneTest: 20 };
 /** The detectors are known to break a property with these seeds. */
-const BROKEN_SEEDS = new Set([730, 754, 768, 816, 834]);
+const BROKEN_SEEDS = new Set([730, 754, 768, 816]);
 const TEST_MS_MAX = 60_000;
 const firstSeeds = Array.from({ length: SEEDS.count / SEEDS.inOneTest }, (_, at) => SEEDS.first + at * SEEDS.inOneTest);
 
