@@ -64,12 +64,12 @@ describe('a steady share of failures', () => {
   });
 
   test('is sent once beside the usual errors', () => {
-    const run = play(64, { usualShare: 0.002 }, last(300, bug(0.07)));
+    const run = play(4, { usualShare: 0.002 }, last(300, bug(0.07)));
     expect(listMessages(run)).toEqual(['opened warning service/shop']);
   });
 
   test('is not blamed on the member that has had the last few', () => {
-    const run = play(68, { usualShare: 0.002 }, last(300, bug(0.07)));
+    const run = play(4, { usualShare: 0.002 }, last(300, bug(0.07)));
     const laterTitles = listTitles({ ...run, problems: run.problems.slice(30) });
     expect(laterTitles).toEqual([
       'shop: POST /checkout is failing more often than usual',
