@@ -27,10 +27,13 @@ const failuresSchema = z.object({
   toldShare: sum,
   errors: z.array(z.int()),
 });
+const usualClientsSchema = z.object({ count: sum, clients: sum });
 const outcomesSchema = z.object({
   failures: failuresSchema,
   answers: z.object({ ms: sum, succeeded: sum, redirected: sum, refused: sum, failed: sum, stray: sum }).optional(),
   steadiness: z.object({ unprovenMs: sum, longestGapMs: sum, leastPerMille: sum }).optional(),
+  visitSize: sum.optional(),
+  clients: z.object({ failed: usualClientsSchema, refused: usualClientsSchema }).optional(),
 });
 const trafficSchema = z.object({ floors: z.array(sum), slotMs: sum });
 const errorSeriesSchema = z.object({

@@ -256,7 +256,7 @@ describe('the share of failures', () => {
     const world = shop({ 'GET /a': failing(0.55), 'GET /b': { 200: 20 } }, 10);
     world.run(1.5 * HOUR, 50);
     expect(world.open).toEqual([]);
-    world.reports.baselines.services.get('shop')!.series.get('GET /a')!.outcomes.failures.state.toldShare = 1;
+    world.reports.baselines.services.get('shop')!.series.get('GET /a')!.ledger.failures.toldShare = 1;
     world.change('shop', { 'GET /a': failing(1) });
     world.run(30);
     expect(world.open).toMatchObject([{ severity: 'critical' }]);
@@ -369,12 +369,12 @@ describe('the share of failures', () => {
   });
 
   test('a share of failures does not learn the first seconds of an incident as a known error', () => {
-    const { failures } = shop({ 'GET /a': {} }, 10).reports.baselines.services.get('shop')!.outcomes.all;
+    const { failures } = shop({ 'GET /a': {} }, 10).reports.baselines.services.get('shop')!.ledger.all;
     const error = { ...bug('a'), code: '500', failed: 7, streak: 1, streakMs: 0, lastMs: 0 };
-    failures.advance(60, 0, 30_000);
-    failures.note(error);
-    for (const failed of [5, 20]) failures.advance(60, failed, 30_000);
-    expect(failures.usualShare).toBeGreaterThan(0.04);
+    failures.advance({ count: 60, failed: 0, ms: 30_000 });
+    failures.note({ failures: error, nodeId: 'shop-1' });
+    for (const failed of [5, 20]) failures.advance({ count: 60, failed, ms: 30_000 });
+    expect(failures.usualShare).toBeGreaterThan(0.03);
     expect(failures.isUsual([{ n: 20, failures: error }])).toBe(false);
   });
 

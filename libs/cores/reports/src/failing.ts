@@ -5,7 +5,8 @@
  */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
 import { classifyFailure } from './failure-class.js';
-import { LAST_FAILURE_MS, MANY_FAILURES, OVERDUE, QUIET_STREAK, STOPPED, STREAK } from './policy.js';
+import { type Evidence, isLoss } from './ledger/table.js';
+import { FAILURES_MIN, LAST_FAILURE_MS, OVERDUE_MS, STOPPED } from './policy.js';
 
 /** Figures are the counts that one member reports for one route or one target. */
 export type Figures = Pick<CallReport, 'n' | 'overdue' | 'failures'> & Pick<RouteReport, 'isStuck'>;
@@ -29,7 +30,7 @@ export interface Judging {
   /**
    * This field restricts which failures count as an outage. By default all rules apply. The value `streaks` ignores the
    * share of failures, and counts only consecutive failures. The value `quiet` counts consecutive failures only if they
-   * last as long as `QUIET_STREAK` requires.
+   * last as long as those of work that is retried.
    */
   readonly only?: 'streaks' | 'quiet' | undefined;
 }
@@ -100,9 +101,9 @@ function selectLastingStreaks<T extends Figures>(reports: readonly T[], inStreak
   const isAnySucceeding = reports.some((figures) => figures.n > 0 && countStreak(figures) === 0);
   const recentMs = isOpen && !isAnySucceeding ? LAST_FAILURE_MS.until : LAST_FAILURE_MS.from;
   const recent = inStreak.filter(({ failures }) => (failures?.lastMs ?? 0) <= recentMs);
-  const rules = only === 'quiet' ? [QUIET_STREAK] : [STREAK, QUIET_STREAK];
+  const evidence = only === 'quiet' ? 'retried' : 'streak';
   const isLasting = (figures: Figures): boolean =>
-    rules.some(({ count, lastingMs }) => countStreak(figures) >= count && measureStreakMs(figures) >= lastingMs);
+    isLoss('failed', { evidence, count: countStreak(figures), share: 1, ms: measureStreakMs(figures) });
   if (recent.some(isLasting)) return recent;
   if (isAnySucceeding || recent.length === 0) return [];
   return isSharedStreak(inStreak, reports.length) ? inStreak : [];
@@ -113,12 +114,10 @@ function selectLastingStreaks<T extends Figures>(reports: readonly T[], inStreak
  * are added up because the few requests of a quiet service are spread over its members.
  */
 function isSharedStreak(inStreak: readonly Figures[], memberCount: number): boolean {
-  const hasEnoughMembers = inStreak.length >= Math.min(memberCount, QUIET_STREAK.count);
+  const hasEnoughMembers = inStreak.length >= Math.min(memberCount, FAILURES_MIN);
   const hasMostMembers = inStreak.length * 2 > memberCount;
-  const hasEnoughFailures = sumBy(inStreak, countStreak) >= QUIET_STREAK.count;
-  return (
-    hasEnoughMembers && hasMostMembers && hasEnoughFailures && measureTroubleMs(inStreak) >= QUIET_STREAK.lastingMs
-  );
+  const streak = { count: sumBy(inStreak, countStreak), share: 1, ms: measureTroubleMs(inStreak) };
+  return hasEnoughMembers && hasMostMembers && isLoss('failed', { evidence: 'retried', ...streak });
 }
 
 function failsOften(reports: readonly Figures[], isOpen: boolean): boolean {
@@ -126,10 +125,9 @@ function failsOften(reports: readonly Figures[], isOpen: boolean): boolean {
   const overdue = sumBy(reports, (figures) => figures.overdue);
   const total = overdue + sumBy(reports, ({ n }) => n);
   if (overdue === 0 && hasStopped(reports, failed)) return false;
-  const { count, share } = isOpen ? MANY_FAILURES.until : MANY_FAILURES.from;
-  const hasManyFailures = failed + overdue >= count && failed + overdue >= share * total;
-  const hasManyOverdue = overdue >= OVERDUE.count && overdue >= OVERDUE.share * total;
-  return hasManyFailures || hasManyOverdue;
+  const meetsRow = (evidence: Evidence, count: number): boolean =>
+    isLoss('failed', { evidence, count, share: count / total, ms: 0 });
+  return meetsRow(isOpen ? 'reported' : 'window', failed + overdue) || meetsRow('overdue', overdue);
 }
 
 /**
@@ -144,6 +142,6 @@ export function hasStopped(reports: readonly Figures[], failed: number): boolean
 /** Returns for how long the trouble has lasted at least, judging by the longest streak and by any overdue calls. */
 export const measureTroubleMs = (failing: readonly Figures[]): number =>
   failing.reduce(
-    (longestMs, { overdue, failures }) => Math.max(longestMs, overdue ? OVERDUE.afterMs : 0, failures?.streakMs ?? 0),
+    (longestMs, { overdue, failures }) => Math.max(longestMs, overdue ? OVERDUE_MS : 0, failures?.streakMs ?? 0),
     0,
   );

@@ -87,13 +87,20 @@ export {
 } from './failing.js';
 export { classifyFailure } from './failure-class.js';
 export type { DeadLetterLoss } from './flows/dead-letters.js';
-export type { Loss, Rejection } from './losses/loss.js';
-export { computeGrownShare } from './learning/chance.js';
-export type { Rise } from './outcomes/failure-share.js';
-export { exceedsCount, haveOtherShares, isMostBeyondChance } from './learning/chance.js';
-export { computeTallyShare } from './learning/plateau.js';
-export { type Outcomes } from './outcomes/outcomes.js';
-export type { LostTraffic } from './losses/traffic.js';
+export type { Clients, Form, Loss } from './ledger/loss.js';
+export type { Rejection } from './ledger/rejected-work.js';
+export { findLeast, isLoss, MANY_FAILURES, NEARLY_ALL } from './ledger/table.js';
+export type { FailedLoss, FailedWork } from './ledger/failed-work.js';
+export {
+  computeGrownShare,
+  computeTallyShare,
+  exceedsCount,
+  haveOtherShares,
+  isMostBeyondChance,
+  type Tally,
+} from './learning/chance.js';
+export type { Ledger } from './ledger/ledger.js';
+export type { LostTraffic } from './ledger/traffic.js';
 export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-lookups.js';
 export * from './policy.js';
 export { formatPodSentence, reportedOf, withPodLastWords } from './text/reported.js';
@@ -128,9 +135,9 @@ export {
   createResolver,
   type Resolver,
 } from './targets.js';
-export { ALL_ROUTES, type Tally } from './version-test.js';
+export { ALL_ROUTES } from './version-test.js';
 export { BUCKETS } from './durations.js';
-export { OTHER_TARGETS } from './outcomes/service-outcomes.js';
+export { OTHER_TARGETS } from './ledger/service-ledger.js';
 export { addMargins } from './baselines/slow-periods.js';
 export { describeDependencyGaps, describeServiceGaps } from './text/unobserved.js';
 export { type Destination, isSubscribed, listUnreadTargets } from './unread-destinations.js';

@@ -14,30 +14,12 @@ export * from './slowdown-policy.js';
 /** A rule needs at least this many failures to open a problem or to keep a problem open. */
 export const FAILURES_MIN = 3;
 /**
- * A problem opens once the number of failures reaches `from.count` and their share of all calls or requests reaches
- * `from.share`. The problem stays open while the failures reach the lower values in `until`, so that a share near the
- * threshold does not open and close the problem repeatedly.
- */
-export const MANY_FAILURES = { from: { count: 10, share: 0.2 }, until: { count: FAILURES_MIN, share: 0.1 } };
-/**
  * Failures count as stopped once the pause since the last failure is long enough. `leastMs` is the shortest such pause.
  * `missing` is the number of failures that, at their earlier rate, would have to have happened during the pause.
  */
 export const STOPPED = { leastMs: 3000, missing: 8 };
-/**
- * Hanging calls open a problem once their number reaches `count` and their share of all calls reaches `share`. The
- * count is lower than the count for errors, because hanging calls are rarer. `afterMs` is the shortest wait after which
- * an agent reports a call as hanging (overdue).
- */
-export const OVERDUE = { count: 5, share: 0.2, afterMs: 5000 };
-/**
- * A streak is a run of failures with no success in between. A streak opens a problem once it has `count` failures and
- * has lasted for `lastingMs`. The duration is required because a restart or one broken connection fails several calls
- * at the same moment.
- */
-export const STREAK = { count: 5, lastingMs: 4000 };
-/** With little traffic, fewer consecutive failures (`count`) open a problem if they are spread over a longer time. */
-export const QUIET_STREAK = { count: FAILURES_MIN, lastingMs: 20_000 };
+/** An agent reports a call as hanging (overdue) after this time at the earliest. */
+export const OVERDUE_MS = 5000;
 /**
  * These are limits on the age of the latest failure in a run of consecutive failures. `from` is the highest age at
  * which the run opens a problem. `until` is the highest age at which the run keeps a problem open. That second limit is
@@ -91,22 +73,17 @@ export const CONFIRMS_FROM = 5;
  * lower than `UNLIKELY`, because such a change opens no problem by itself.
  */
 export const SHARE_CHANGED_FROM = 12;
-/**
- * A share of failures is measured in periods, each of at least `ms` and at least `count` requests or calls. At this
- * size, the retries of one client affect only one or two periods.
- */
+/** A share is measured on at least this much time and work, so that one round of a client's retries does not give it. */
 export const PERIOD = { ms: 30_000, count: 50 };
 /**
- * These values define a rise, which is a lasting increase in the share of failures. The share is measured in periods.
- * - `times`: a period is "high" only if its share is at least this multiple of the usual share.
+ * These values say when a share of failures is clearly higher than usual.
+ * - `times`: it must be this multiple of the usual share.
  * - `harmlessTimes`: this larger multiple applies below `ORDINARY_SHARE`, because chronic failures drift
  *   from hour to hour.
- * - `more`: the share of a high period must also exceed the usual share by this amount.
- * - `of`: this many of the latest periods are examined.
- * - `from`: a rise begins when this many of the examined periods are high.
- * - `until`: a rise lasts while at least this many of the examined periods are high.
+ * - `more`: it must also exceed the usual share by this amount.
+ * - `unseen`: this many failures are added to the learned ones, because a share of little work may be too low by chance.
  */
-export const RISE = { times: 2, harmlessTimes: 3, more: 0.02, from: 8, until: 3, of: 10 };
+export const RISE = { times: 2, harmlessTimes: 3, more: 0.02, unseen: 2 };
 /**
  * These limits decide whether the failures of a route may be just the retries of one client.
  * - `countMax`: one client causes at most this many failures in 10 s. If the route usually has more successes than this
@@ -135,7 +112,6 @@ export const EXTERNAL_HOSTS_MIN = 8;
 /**
  * These values decide when an error that the application catches or logs is a problem.
  * - `learnedMin`: this much work must have been seen before, so that the error is known to be new.
- * - `reports`: the error must be in this many reports, which are 5 s apart. A reconnect or a cold start ends sooner.
  * - `familiarShare`: an error that usually hits this share is part of ordinary use, as a wrong password is.
  * - `silentMs`: the error of a member stands for this long without a report, because a pause in the work is no repair.
  * - `knownMs`: an error that was a problem stays known for this long, which spans the replacement of its member.
@@ -146,7 +122,6 @@ export const EXTERNAL_HOSTS_MIN = 8;
  */
 export const CAUGHT = {
   learnedMin: 20,
-  reports: 4,
   familiarShare: 0.01,
   silentMs: 600_000,
   knownMs: 120_000,

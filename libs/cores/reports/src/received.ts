@@ -12,7 +12,7 @@ import { keepNewer, readIfRecent, type RecentOf } from './recent-work.js';
 import type { Start } from './starts.js';
 import { Strain } from './strain.js';
 import { inferLastWords } from './text/endings.js';
-import type { Tally } from './version-test.js';
+import type { Tally } from './learning/chance.js';
 import type { Report } from './view.js';
 
 /** Holds everything that this coordinator has received from one process. */

@@ -217,8 +217,8 @@ function findFailingByGroup(calls: readonly Calls[], { isOpen, only }: Judging):
 function areUsualFailures(failing: readonly Calls[], { calls }: Target, { baselines }: ReportsView): boolean {
   const exampleByGroup = new Map(failing.map((call) => [buildGroupKey(call), call]));
   return [...exampleByGroup.values()].every(({ from: { service }, to, server }) => {
-    const failureShare = baselines.get(service)?.series.get(to)?.outcomes.failures;
-    return failureShare?.isUsual(calls.filter((call) => call.from.service === service && call.server === server));
+    const failures = baselines.get(service)?.series.get(to)?.ledger.failures;
+    return failures?.isUsual(calls.filter((call) => call.from.service === service && call.server === server));
   });
 }
 

@@ -8,17 +8,13 @@
  * rollouts (Ville's inequality). The ratio must reach 100 whichever member is left out, so that one sick member
  * cannot get a version blamed.
  */
+import type { Tally } from './learning/chance.js';
 import { BLAMED_FROM, EVIDENCE_MIN, GAIN_MAX, RECOVERED_FROM } from './policy.js';
 
 /** Holds a number of requests (`n`), and how many of those requests failed on each route. */
 export interface Counts {
   n: number;
   readonly failed: Map<string, number>;
-}
-
-export interface Tally {
-  readonly count: number;
-  readonly failed: number;
 }
 
 /** A blame is the finding that the new version (`own`) fails more often than the old version (`previous`). */

@@ -25,7 +25,7 @@ import type { PodFacts } from './pod.js';
 import type { RecentChangesView } from './recent-changes.js';
 import type { ReleaseRecords, Rollout } from './rollouts.js';
 import type { Start, StartsView } from './starts.js';
-import type { Tally } from './version-test.js';
+import type { Tally } from './learning/chance.js';
 
 /** A report holds what one process has most recently said about its requests, messages, jobs and outgoing calls. */
 export interface Report {

@@ -11,7 +11,8 @@ import { isHarmful } from '../links/by-calls.js';
 import type { Cause } from '../links/cause.js';
 import type { Graph, Link } from '../links/graph.js';
 import { getTraits } from '../links/traits.js';
-import { type CallsSymptom, isSlowness, filterByKind, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
+import type { WorkSymptom } from '../symptoms/loss.js';
+import { type CallsSymptom, isSlowness, filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import { isSettled } from './settling.js';
 
@@ -72,7 +73,7 @@ function selectCauses(graph: Graph, context: Context): Cause[] {
 function buildIncident(key: string, causes: readonly Cause[], graph: Graph): Incident {
   const links = graph.collectLinksTo(causes);
   const symptoms = new Set(links.map(({ from }) => from));
-  const work = filterByKind('work', [...symptoms]).filter((symptom) => symptom.key === key);
+  const work = filterByKind('failed', [...symptoms]).filter((symptom) => symptom.key === key);
   const unrelatedCalls = filterByKind('calls', graph.listSymptomsAt(key)).filter(
     (calls) => calls.isFailing && !calls.target.isExternal && !symptoms.has(calls) && !hasFailedOnlyBefore(calls, work),
   );

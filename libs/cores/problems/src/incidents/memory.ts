@@ -71,7 +71,7 @@ function listHeldUpKeys({ causes, symptoms }: Incident, topology: Topology): str
  * nothing, and neither does a lost member while other members serve.
  */
 export function holdsUpWork(symptom: Symptom): boolean {
-  if (symptom.kind === 'work') {
+  if (symptom.form === 'failed') {
     const { isMaterial, failures, route } = symptom;
     return isMaterial && failures.streak >= FAILURES_MIN && (hasWaited(failures) || isHandler(route));
   }

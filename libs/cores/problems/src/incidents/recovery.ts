@@ -186,10 +186,10 @@ function wasJustAccepted(key: string, problem: JudgedProblem, { reports }: Facts
   if (isOfUnheldPartitions(problem))
     return reports.nowMs - reports.coverage.findAcceptedAtMs(problem.group ?? '') < JUST_ACCEPTED_MS;
   const baselines = key.startsWith('service/') ? reports.baselines.get(extractKeyName(key)) : undefined;
-  const usualOutcomes = problem.kind === 'failing' ? baselines?.outcomes : undefined;
+  const ledger = problem.kind === 'failing' ? baselines?.ledger : undefined;
   const rollouts = problem.cause?.kind === 'version' ? listRollouts(extractKeyName(key), reports) : [];
   const hidden = isHiddenFault(problem.faultKind) ? [baselines?.errors, baselines?.flows] : [];
-  return [isSlowdown(problem) ? baselines : usualOutcomes, ...rollouts, ...hidden].some(
+  return [isSlowdown(problem) ? baselines : ledger, ...rollouts, ...hidden].some(
     (learned) => reports.nowMs - (learned?.acceptedAtMs ?? -Infinity) < JUST_ACCEPTED_MS,
   );
 }

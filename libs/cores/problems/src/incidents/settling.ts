@@ -26,13 +26,8 @@ import type { Cause, SlowCause } from '../links/cause.js';
 import type { Graph } from '../links/graph.js';
 import { isBatch } from '../links/slow-verdict.js';
 import { getTraits } from '../links/traits.js';
-import {
-  type MemberSymptom,
-  filterByKind,
-  type SlowSymptom,
-  type Symptom,
-  type WorkSymptom,
-} from '../symptoms/symptom.js';
+import type { WorkSymptom } from '../symptoms/loss.js';
+import { type MemberSymptom, filterByKind, type SlowSymptom, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 
 interface NewCause extends Context {
@@ -62,7 +57,6 @@ export function isSettled(cause: Cause, materialSymptoms: readonly Symptom[], gr
   if (past.open.has(cause.key)) return true;
   // A gateway or command line that has no reports evaluates only once, so it cannot wait.
   if (facts.reports === undefined) return true;
-  if (materialSymptoms.length > 0 && materialSymptoms.every((symptom) => isStoppedRise(symptom, facts))) return false;
   const waitMs = findWaitMs({ ...context, cause, materialSymptoms, graph });
   if (waitMs === 0) return true;
   const hasWaited = past.measureLastingMs(`cause/${cause.key}`) >= waitMs;
@@ -170,25 +164,17 @@ const isStillThrowing = (cause: Cause): boolean =>
  * figures keep a failure for 10 s.
  */
 function haveFailuresEnded(symptoms: readonly Symptom[]): boolean {
-  const work = filterByKind('work', symptoms);
-  return work.length > 0 && !work.some(({ failures }) => failures.streak > 0 || failures.lastMs < SETTLING_MS);
-}
-
-/**
- * Returns true for a rise after whose last failure too much work has succeeded for it to be going on. A rise is judged
- * over minutes, so its proof may be complete only after its repair.
- */
-function isStoppedRise(symptom: Symptom, { reports }: Facts): boolean {
-  if (symptom.kind !== 'rise') return false;
-  const series = reports?.baselines.get(symptom.service.name)?.series.get(symptom.route);
-  return series?.outcomes.failures.isFailingWithin(Infinity) === false;
+  const work = filterByKind('failed', symptoms);
+  const goesOn = ({ failures, isGradual }: WorkSymptom): boolean =>
+    isGradual || failures.streak > 0 || failures.lastMs < SETTLING_MS;
+  return work.length > 0 && !work.some(goesOn);
 }
 
 /** Returns true if the symptom cannot be an after-effect of a failure elsewhere. */
 function isNewFault(symptom: Symptom, facts: Facts): boolean {
   if (symptom.kind === 'crash') return !mayBeOfServer(symptom.crash);
   if (symptom.kind === 'member') return isOwnLoss(symptom, facts);
-  if (symptom.kind !== 'work') return ['limit', 'version', 'unconsumed'].includes(symptom.kind);
+  if (symptom.form !== 'failed') return ['limit', 'version', 'unconsumed'].includes(symptom.kind);
   const { failures } = symptom;
   return isDefect(failures) && failures.failed >= FAILURES_MIN && failures.lastMs < SETTLING_MS;
 }

@@ -145,7 +145,7 @@ export class AddedTimeExplainer {
     const { reports } = context.facts;
     if (reports === undefined) return [];
     const timeouts = graph
-      .listUnlinked('work')
+      .listUnlinked('failed')
       .filter(({ isMaterial, failures }) => isMaterial && failures.class === 'timeout');
     return [...new Set(timeouts.map(({ service }) => service))].flatMap((service) => {
       const baselines = reports.baselines.get(service.name);

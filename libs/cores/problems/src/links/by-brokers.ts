@@ -27,7 +27,7 @@ function isKafka(server: ServerCause): boolean {
 export function explainByOwnBus(graph: Graph): void {
   const outage = graph.symptoms.find(({ kind }) => kind === 'bus');
   if (outage === undefined) return;
-  for (const symptom of graph.listUnlinked('work'))
+  for (const symptom of graph.listUnlinked('failed'))
     if (isOwnMember(symptom.member)) graph.link(symptom, [outage], 'call');
 }
 

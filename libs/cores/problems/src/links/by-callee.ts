@@ -24,7 +24,8 @@ import { isBadGateway, isErrorStatus } from '../input/errors.js';
 import { type Facts, getFreshReport } from '../input/facts.js';
 import { isAnyBlindTo, mayHideTrouble, mayWaitBeforeServer } from '../input/observation.js';
 import { countRecentFailures } from '../symptoms/of-calls.js';
-import { type CallsSymptom, filterByKind, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
+import type { WorkSymptom } from '../symptoms/loss.js';
+import { type CallsSymptom, filterByKind, isOf, type Selector, type Symptom } from '../symptoms/symptom.js';
 import { isAnswering } from '../topology/members.js';
 import { type Context, isObserved, type Service } from '../topology/topology.js';
 import { groupNotableCalls, isHarmful } from './by-calls.js';
@@ -33,7 +34,7 @@ import type { Graph } from './graph.js';
 import { isOnlyWaiting } from './waits.js';
 
 /** Symptoms of these kinds mean that a service accepts connections, but fails requests. */
-const FAILED_REQUEST_KINDS: readonly Symptom['kind'][] = ['work', 'client', 'version', 'rejected'];
+const FAILED_REQUEST_KINDS: readonly Selector[] = ['failed', 'client', 'version', 'rejected'];
 /** Symptoms of these kinds mean that a service lacks members that could answer. */
 const MISSING_MEMBER_KINDS: readonly Symptom['kind'][] = ['crash', 'shortage', 'unconsumed'];
 
@@ -65,7 +66,7 @@ export function explainByCallee(graph: Graph, { facts, topology, past }: Context
 function findSampledFailures(calls: CallsSymptom, callee: Service, graph: Graph, facts: Facts): Symptom[] {
   if (!isAnyBlindTo(callee.expected, ['full-counts'], facts)) return [];
   const code = findCommonestFailure(calls.calls)?.code;
-  return filterByKind('work', graph.listSymptomsAt(callee.key)).filter(({ failures }) => failures.code === code);
+  return filterByKind('failed', graph.listSymptomsAt(callee.key)).filter(({ failures }) => failures.code === code);
 }
 
 /** Messages queue up behind a slow handler, so their senders time out although no single message takes that long. */
@@ -116,7 +117,7 @@ function isPassedOnTo(inner: CallsSymptom, outer: CallsSymptom, graph: Graph): b
 function accountsFor(symptom: Symptom, caller: CallsSymptom, hasOtherExplanation: boolean): boolean {
   // A service's failing requests do not explain why callers cannot connect to it, unless some of the calls went to a
   // member that was away.
-  if (FAILED_REQUEST_KINDS.includes(symptom.kind)) return !caller.isUnconnected || caller.target.excused.length > 0;
+  if (isOf(symptom, ...FAILED_REQUEST_KINDS)) return !caller.isUnconnected || caller.target.excused.length > 0;
   if (symptom.kind === 'member') {
     if (symptom.condition === 'weak') return false;
     if (symptom.condition === 'marked') return true;
@@ -149,7 +150,7 @@ function findConfirmation(
     ({ status }) => String(status) === findCommonestFailure(calls.calls)?.code,
   );
   if (rejected.length > 0) return rejected;
-  const work = filterByKind('work', symptoms).filter(graph.isUnlinked);
+  const work = filterByKind('failed', symptoms).filter(graph.isUnlinked);
   if (isConfirmedByWork(calls, callers, work)) return work;
   const awaitsReply = isSentThroughBroker(calls) && calls.isWaiting;
   return awaitsReply && !hasOtherExplanation ? filterByKind('handler', symptoms) : [];
@@ -276,7 +277,7 @@ function weighCalls(calls: CallsSymptom, graph: Graph): number {
   const links = graph.listLinksInto(calls);
   if (calls.isBlocking || links.some(({ basis }) => basis === 'named')) return Infinity;
   const failedWorkCount = sumBy(links, ({ from, basis }) =>
-    from.kind === 'work' && basis === 'same-work' ? from.failures.failed : 0,
+    from.form === 'failed' && basis === 'same-work' ? from.failures.failed : 0,
   );
   return Math.max(countBadCalls(calls), failedWorkCount);
 }

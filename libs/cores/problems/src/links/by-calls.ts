@@ -5,7 +5,8 @@
 import { FAILURES_MIN, sumBy, type Target } from '@muster/reports';
 import { isOwnFault } from '../input/errors.js';
 import { countRecentFailures, countSlowCalls } from '../symptoms/of-calls.js';
-import { type CallsSymptom, filterByKind, type WorkSymptom } from '../symptoms/symptom.js';
+import type { WorkSymptom } from '../symptoms/loss.js';
+import { type CallsSymptom, filterByKind } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { Basis, Graph, MemberCalls } from './graph.js';
 import { inferFailedCalls } from './inferred.js';
@@ -17,7 +18,7 @@ export function explainByCalls(graph: Graph, context: Context): void {
 
 function linkFailingWork(graph: Graph, { past }: Context): void {
   const hasTrouble = (key: string): boolean => past.open.has(key) || graph.listMaterialAt(key).length > 0;
-  const candidates = graph.listUnlinked('work').flatMap((work) => {
+  const candidates = graph.listUnlinked('failed').flatMap((work) => {
     const { basis, failedCalls } = findFailedCalls(work, graph, hasTrouble);
     return [...new Set(failedCalls.map(({ symptom }) => symptom))].map((calls) => ({ work, calls, basis }));
   });
@@ -57,7 +58,7 @@ function findFailedCalls(
   // A request that failed on none of its own calls may still have waited for another request's call, or have failed at
   // a circuit breaker. Background calls are ruled out in that case, because no request makes them.
   const candidates = memberCalls.filter(({ calls }) => failures.via === undefined || !calls.isBackground);
-  const memberRoutes = filterByKind('work', graph.listMemberSymptoms(member.nodeId));
+  const memberRoutes = filterByKind('failed', graph.listMemberSymptoms(member.nodeId));
   return { basis: 'inferred', failedCalls: inferFailedCalls(work, memberRoutes, candidates, hasTrouble) };
 }
 

@@ -3,23 +3,14 @@
  * a member is down because it has crashed.
  */
 import { isDefect } from '../input/errors.js';
-import type { Condition, MemberSymptom, Symptom } from '../symptoms/symptom.js';
+import { type Condition, isOf, type MemberSymptom, type Symptom } from '../symptoms/symptom.js';
 import type { Graph } from './graph.js';
 
-/**
- * Symptoms of these kinds say nothing about the health of a member, so they cannot explain a slow or suspect member.
- */
-const UNRELATED_TO_HEALTH: readonly Symptom['kind'][] = [
-  'calls',
-  'shortage',
-  'rise',
-  'external',
-  'absent',
-  'unused',
-  'caught',
-  'dry',
-  'dead-letters',
-];
+/** Only work that fails at once or is refused says something about the health of a member. */
+const concernsHealth = (symptom: Symptom): boolean =>
+  symptom.kind === 'loss'
+    ? symptom.form === 'rejected' || (symptom.form === 'failed' && !symptom.isGradual)
+    : !isOf(symptom, 'calls', 'shortage', 'external');
 
 const hasCondition = (symptom: Symptom, ...conditions: Condition[]): boolean =>
   symptom.kind === 'member' && conditions.includes(symptom.condition);
@@ -59,7 +50,7 @@ function findOrigin(symptom: Symptom, inService: readonly Symptom[], graph: Grap
 
   const badCondition = onMember.find((other) => hasCondition(other, 'marked', 'damped', 'stalls') && !isVague(other));
   if (symptom.kind === 'client') return badCondition;
-  if (symptom.kind !== 'work' || isDefect(symptom.failures)) return undefined;
+  if (symptom.form !== 'failed' || isDefect(symptom.failures)) return undefined;
   return badCondition ?? inService.find(({ kind }) => kind === 'client') ?? limit;
 }
 
@@ -70,7 +61,7 @@ function findOrigin(symptom: Symptom, inService: readonly Symptom[], graph: Grap
 function findOriginOfShortage(inService: readonly Symptom[]): Symptom | undefined {
   return (
     inService.find((symptom) => isLoss(symptom) || hasCondition(symptom, 'marked', 'back')) ??
-    inService.find((symptom) => symptom.kind === 'work' && symptom.member.failing)
+    inService.find((symptom) => symptom.form === 'failed' && symptom.member.failing)
   );
 }
 
@@ -85,6 +76,6 @@ function findOriginOfCondition(
   // A stalling member is linked to its resource limit, because garbage collection stalls a process whose heap is full.
   if (symptom.condition === 'stalls') return limit;
   if (isLoss(symptom)) return undefined;
-  if (isVague(symptom)) return inService.find((other) => !isVague(other) && !UNRELATED_TO_HEALTH.includes(other.kind));
+  if (isVague(symptom)) return inService.find((other) => !isVague(other) && concernsHealth(other));
   return inService.find(isLoss);
 }

@@ -113,5 +113,5 @@ function mayPassOnFailure(target: Target, graph: Graph, { past }: Context): bool
 function isPossibleOrigin(symptom: Symptom, graph: Graph): boolean {
   if (symptom.kind === 'dependency') return symptom.target !== undefined && !mayBeIntermediary(symptom.target);
   const isServiceDown = symptom.kind === 'member' && symptom.service.servingCount === 0;
-  return graph.isUnlinked(symptom) && (symptom.kind === 'work' || isServiceDown);
+  return graph.isUnlinked(symptom) && (symptom.form === 'failed' || isServiceDown);
 }

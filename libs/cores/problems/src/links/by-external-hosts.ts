@@ -22,7 +22,7 @@ export function explainByExternalHosts(graph: Graph, context: Context): void {
 function isEssentialHost(calls: CallsSymptom, graph: Graph, { facts }: Context): boolean {
   const series = facts.reports?.baselines.get(calls.service.name)?.series;
   const hasWorked = sumBy(calls.calls, ({ to }) => series?.get(to)?.usual.n) >= HANDFUL;
-  const failingWork = filterByKind('work', graph.listDirectEffects(calls));
+  const failingWork = filterByKind('failed', graph.listDirectEffects(calls));
   // The route must fail several times in a row, because a route that uses many hosts still
   // succeeds with the other hosts.
   const hasStreak = failingWork.some(({ failures }) => failures.streak >= HANDFUL);

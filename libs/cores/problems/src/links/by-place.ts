@@ -61,7 +61,7 @@ const listExpectedMembers = ({ services }: Topology): Watched[] => services.flat
 function findTroubledMembers(graph: Graph): Set<Watched> {
   const unexplained = [
     ...graph.listUnlinked('member'),
-    ...graph.listUnlinked('work').filter(({ isMaterial }) => isMaterial),
+    ...graph.listUnlinked('failed').filter(({ isMaterial }) => isMaterial),
   ];
   const unwell = listMembersWithSymptoms(unexplained).filter(
     (member) => isLostOrBack(member) || member.failing !== undefined,

@@ -2,7 +2,7 @@
  * Blames a member's full thread pool for the waits that it can cause. Node runs file access, hashing, compression and
  * name lookups in one small pool, so a full pool makes a healthy DNS or database look silent.
  */
-import { OVERDUE, CLIENT_TIMEOUT_MS, USELESS_MS } from '@muster/reports';
+import { OVERDUE_MS, CLIENT_TIMEOUT_MS, USELESS_MS } from '@muster/reports';
 import { hasWaited } from '../input/errors.js';
 import type { Facts, Watched } from '../input/facts.js';
 import { classifyClientFault } from '../symptoms/of-calls.js';
@@ -36,11 +36,10 @@ function waitsForThread(symptom: Symptom, facts: Facts): boolean {
       (calls) =>
         isOnlyWaiting(calls) &&
         mayNeedThread(calls) &&
-        explains(calls.from, Math.max(calls.ms, calls.overdue ? OVERDUE.afterMs : 0)),
+        explains(calls.from, Math.max(calls.ms, calls.overdue ? OVERDUE_MS : 0)),
     );
-  if (symptom.kind === 'client')
-    return classifyClientFault(symptom) === 'pool' && explains(symptom.member, OVERDUE.afterMs);
-  if (symptom.kind !== 'work' && symptom.kind !== 'handler') return false;
+  if (symptom.kind === 'client') return classifyClientFault(symptom) === 'pool' && explains(symptom.member, OVERDUE_MS);
+  if (symptom.form !== 'failed' && symptom.kind !== 'handler') return false;
   const waitsForNoCall = symptom.kind === 'handler' || (hasWaited(symptom.failures) && !symptom.failures.via);
   return waitsForNoCall && explains(symptom.member, measureWaitMs(symptom.member, symptom.route, facts));
 }
@@ -58,6 +57,6 @@ function measureWaitMs(member: Watched, route: string, { reports }: Facts): numb
 function listFailingVersions(key: string, waiting: readonly Symptom[], graph: Graph): Symptom[] {
   const explained = new Set([...waiting, ...graph.collectExplained(waiting)]);
   const failing = graph.listMaterialAt(key);
-  const work = filterByKind('work', failing);
+  const work = filterByKind('failed', failing);
   return work.length > 0 && work.every((symptom) => explained.has(symptom)) ? filterByKind('version', failing) : [];
 }

@@ -41,7 +41,7 @@ function holdsUpConsumer(
   const failingHandlers = routes.filter(({ route, failures }) => isHandler(route) && failures.via !== undefined);
   const hasLinkedHandler = graph
     .listLinksInto(symptom)
-    .some(({ from }) => from.kind === 'work' && isHandler(from.route));
+    .some(({ from }) => from.form === 'failed' && isHandler(from.route));
   const areHandlerCallsObserved = waitingHandlers.length + failingHandlers.length > 0;
   if (areHandlerCallsObserved) {
     // The member's report is checked as well as the links, because a member that has just restarted consumes messages
@@ -83,7 +83,7 @@ export function explainMissingReplies(graph: Graph, context: Context): void {
       const topic = responder.topics?.find((requestTopic) => requester.topics?.includes(requestTopic + REPLY_SUFFIX));
       if (topic === undefined) continue;
       for (const work of filterByKind(
-        'work',
+        'failed',
         graph.listSymptomsAt(context.topology.findConsumer(requester)?.key ?? ''),
       ))
         if (hasWaited(work.failures) && !work.failures.via) graph.link(work, reasons, 'topic', { topic });

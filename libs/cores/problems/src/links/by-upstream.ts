@@ -170,7 +170,7 @@ function countUnaccounted(service: Service, graph: Graph, { facts }: Context): U
   const symptoms = graph.listSymptomsAt(service.key);
   const waitingWork = service.expected.flatMap((member) => getFreshReport(member, facts)?.waiting ?? []);
   const badWorkCount =
-    sumBy(filterByKind('work', symptoms), ({ failures }) => failures.failed) + sumBy(waitingWork, ({ n }) => n);
+    sumBy(filterByKind('failed', symptoms), ({ failures }) => failures.failed) + sumBy(waitingWork, ({ n }) => n);
   const waitingCallCount = countBadCalls(filterByKind('calls', symptoms).filter(({ isWaiting }) => isWaiting));
 
   const lastChangeUnixMs = findLastChange(service);
@@ -199,7 +199,7 @@ function measureStartGapMs({ target, callers, service, trouble }: Path, { past }
     past.problems.find((problem) => listConcernedKeys(problem).includes(key))?.openedAtUnixMs ?? Infinity;
   const callersStart = Math.min(...callers.map(({ sinceUnixMs }) => sinceUnixMs), findOpenedAt(target.key));
   const troubleStarts = trouble.map((symptom) => {
-    const isIntermittent = symptom.kind === 'work' && symptom.failures.streak < HANDFUL;
+    const isIntermittent = symptom.form === 'failed' && symptom.failures.streak < HANDFUL;
     return isIntermittent ? Math.min(symptom.sinceUnixMs, findOpenedAt(service.key)) : symptom.sinceUnixMs;
   });
   const upstreamStarts = troubleStarts.length > 0 ? troubleStarts : [findLastChange(service)];

@@ -6,16 +6,15 @@
 import type { Address, Calls, Destination, NewAddress, Rollout, Target } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import type { JudgedProblem } from '../input/past.js';
+import type { WorkSymptom } from '../symptoms/loss.js';
 import type {
   CallsSymptom,
   CrashSymptom,
   MemberSymptom,
-  RiseSymptom,
   SlowSymptom,
   Symptom,
   SymptomOf,
   VersionSymptom,
-  WorkSymptom,
 } from '../symptoms/symptom.js';
 import type { Service } from '../topology/topology.js';
 import type { Breakdown } from './breakdown.js';
@@ -184,10 +183,9 @@ export interface VersionCause extends ServiceCause<'version', VersionSymptom | W
   readonly version: VersionSymptom;
 }
 
-/** Describes work that fails more often than usual. */
-export interface RiseCause extends BaseCause<'rise', RiseSymptom> {
-  /** Holds the target of the calls on which the work fails. Without a target, the work fails in the service itself. */
-  readonly target: Target | undefined;
+/** Describes a target on whose calls a small share of the work fails, and which shows no trouble itself. */
+export interface RiseCause extends BaseCause<'rise', WorkSymptom> {
+  readonly target: Target;
 }
 
 export interface SlowCause extends BaseCause<'slow', SlowSymptom> {

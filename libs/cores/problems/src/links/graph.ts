@@ -1,6 +1,6 @@
 /** Holds the symptoms of one evaluation, and the links that explainers make from symptoms to symptoms and to causes. */
 import type { Calls } from '@muster/reports';
-import { type CallsSymptom, filterByKind, type Symptom, type SymptomOf } from '../symptoms/symptom.js';
+import { type CallsSymptom, filterByKind, type Selector, type Symptom, type SymptomOf } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { Breakdown } from './breakdown.js';
 import type { Cause } from './cause.js';
@@ -147,7 +147,7 @@ export class Graph {
   /** True if no link starts at the symptom, which means that nothing explains the symptom yet. */
   readonly isUnlinked = (symptom: Symptom): boolean => !this.outgoing.has(symptom);
 
-  listUnlinked<K extends Symptom['kind']>(kind: K): SymptomOf<K>[] {
+  listUnlinked<K extends Selector>(kind: K): SymptomOf<K>[] {
     return filterByKind(kind, this.symptoms).filter(this.isUnlinked);
   }
 

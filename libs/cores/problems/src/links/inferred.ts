@@ -9,7 +9,7 @@ import type { Failures } from '@muster/contracts';
 import { type Calls, CLEAR_SHARE, countFailuresOrStreak, ORDINARY_SHARE, sumBy, WINDOW_MS } from '@muster/reports';
 import { hasWaited, isBug, isErrorStatus, isPassedOn } from '../input/errors.js';
 import { countCalls, countRecentFailures, countSlowCalls } from '../symptoms/of-calls.js';
-import type { WorkSymptom } from '../symptoms/symptom.js';
+import type { WorkSymptom } from '../symptoms/loss.js';
 import type { MemberCalls } from './graph.js';
 
 /** This many failures in a row count as a streak, and no longer as chance. */

@@ -14,7 +14,8 @@ import { isPassedOn } from '../input/errors.js';
 import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
 import { isAnyBlindTo } from '../input/observation.js';
 import { countRouteFailures, tallyRequests } from '../symptoms/of-work.js';
-import { ANY_ROUTE, listMembersWithSymptoms, filterByKind, type WorkSymptom } from '../symptoms/symptom.js';
+import { ANY_ROUTE, type WorkSymptom } from '../symptoms/loss.js';
+import { listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
 import { isPeer } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { Blame, WorkCause } from './cause.js';
@@ -47,10 +48,13 @@ export function buildWorkCause(
   const worstRoute = routes[0]?.[0]?.route ?? ANY_ROUTE;
   const failure = worstRoute === ANY_ROUTE ? undefined : findCommonestFailure(routes[0] ?? []);
   const members = listMembersWithSymptoms(routes.flat());
-  const unexplained = filterByKind('work', graph.listSymptomsAt(service.key)).filter(graph.isUnlinked);
+  const unexplained = filterByKind('failed', graph.listSymptomsAt(service.key)).filter(graph.isUnlinked);
   const blame =
     (failure && findBlame(failure, worstRoute, members, facts)) ??
-    (areOutliers(members, service, unexplained, failure?.streakMs ?? 0, facts) ? 'outlier' : 'unknown');
+    (!symptoms.every(({ isGradual }) => isGradual) &&
+    areOutliers(members, service, unexplained, failure?.streakMs ?? 0, facts)
+      ? 'outlier'
+      : 'unknown');
   // The cause counts as unknown if all failing routes are already linked to calls. The links suggest that the fault
   // lies elsewhere, but they have led to no cause.
   const isAllLinked = !symptoms.some(graph.isUnlinked);

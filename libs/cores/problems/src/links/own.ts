@@ -5,7 +5,8 @@
 import { FAILURES_MIN } from '@muster/reports';
 import { isAnyBlindTo, mayFailOnUnseenCall } from '../input/observation.js';
 import { countRouteFailures } from '../symptoms/of-work.js';
-import { isSlowness, filterByKind, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
+import type { WorkSymptom } from '../symptoms/loss.js';
+import { isSlowness, filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { Cause } from './cause.js';
 import { type Graph, isCause } from './graph.js';
@@ -21,6 +22,7 @@ const isPointer = (symptom: Symptom): boolean =>
  * Returns the kind of cause that an unexplained symptom becomes. The cause is named after the symptom or its condition.
  */
 function findCauseKind(symptom: Symptom): string {
+  if (symptom.kind === 'loss') return symptom.form === 'failed' ? 'work' : symptom.form;
   if (symptom.kind !== 'member') return symptom.kind;
   return symptom.condition === 'down' || symptom.condition === 'suspect' ? 'lost' : symptom.condition;
 }
@@ -45,10 +47,10 @@ export function explainByOwnFault(graph: Graph, context: Context): void {
  */
 function findOrdinaryErrors(unexplained: readonly Symptom[], explained: ReadonlySet<Symptom>): Set<Symptom> {
   const identifyRoute = ({ key, route }: WorkSymptom): string => `${key} ${route}`;
-  const explainedWork = filterByKind('work', [...explained]).filter(({ isMaterial }) => isMaterial);
+  const explainedWork = filterByKind('failed', [...explained]).filter(({ isMaterial }) => isMaterial);
   const explainedRoutes = new Set(explainedWork.map(identifyRoute));
   return new Set(
-    [...Map.groupBy(filterByKind('work', unexplained), identifyRoute)].flatMap(([route, work]) =>
+    [...Map.groupBy(filterByKind('failed', unexplained), identifyRoute)].flatMap(([route, work]) =>
       explainedRoutes.has(route) && countRouteFailures(work) < FAILURES_MIN ? work : [],
     ),
   );
@@ -60,13 +62,13 @@ function isLeftOver(symptom: Symptom, graph: Graph, { past, topology }: Context)
   if (symptom.hasEnded && graph.listLinksInto(symptom).length === 0) return true;
   const harmingKey = past.harmed.get(symptom.key)?.by;
   if (harmingKey === undefined) return false;
-  if (symptom.kind === 'work' && graph.isUnlinked(symptom)) {
+  if (symptom.form === 'failed' && graph.isUnlinked(symptom)) {
     // A route's failures are left over if they occurred on calls to the party that the problem blames, and the route
     // has succeeded since. The old failures stay in the route's figures for a few more seconds.
     const { via, streak } = symptom.failures;
     if (via && streak === 0 && topology.findTargetByUrl(via, symptom.service)?.key === harmingKey) return true;
   }
-  if (symptom.kind === 'work' || graph.isUnlinked(symptom)) return symptom.isLeftOver === true;
+  if (symptom.form === 'failed' || graph.isUnlinked(symptom)) return symptom.isLeftOver === true;
   // A member that is still down after the cause has ended is a new fault, because the member should have recovered too.
   const isDown = symptom.kind === 'member' && symptom.member.status === 'DOWN';
   return !isDown || past.problems.some(({ key, kind }) => key === harmingKey && kind !== 'back');
@@ -78,20 +80,20 @@ function isLeftOver(symptom: Symptom, graph: Graph, { past, topology }: Context)
  */
 function buildOwnCauses(key: string, ownSymptoms: readonly Symptom[], graph: Graph, context: Context): Cause[] {
   const [version] = filterByKind('version', ownSymptoms);
-  const work = filterByKind('work', ownSymptoms);
+  const work = filterByKind('failed', ownSymptoms);
   const versionWork = work.filter(({ member }) => version?.members.includes(member));
   const otherWork = work.filter((symptom) => !versionWork.includes(symptom));
   // Beside a failing version, a few failures on members of other versions are ordinary errors, and get no cause.
   const areOthersWell =
     version !== undefined && countRouteFailures(otherWork) < FAILURES_MIN && !otherWork.some(({ isStuck }) => isStuck);
   const remaining = ownSymptoms.filter(
-    (symptom) => symptom.kind !== 'work' || (otherWork.includes(symptom) && !areOthersWell),
+    (symptom) => symptom.form !== 'failed' || (otherWork.includes(symptom) && !areOthersWell),
   );
   return [...Map.groupBy(remaining, findCauseKind)].map(([kind, sameKind]) => {
     const material = sameKind.filter(({ isMaterial }) => isMaterial);
     const symptoms = material.length > 0 ? material : sameKind;
     const service = context.topology.findServiceByKey(key);
-    if (kind === 'work' && service) return buildWorkCause(service, filterByKind('work', symptoms), graph, context);
+    if (kind === 'work' && service) return buildWorkCause(service, filterByKind('failed', symptoms), graph, context);
     // The cause counts as unknown if all its symptoms are already linked to something else. The links suggest that the
     // fault lies elsewhere, but they have led to no cause.
     const isAllLinked = !symptoms.some(graph.isUnlinked);

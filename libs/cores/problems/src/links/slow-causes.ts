@@ -103,14 +103,14 @@ export function linkConsequences(slowdown: JudgedSlowdown, graph: Graph, { past 
   const isConsequence = (symptom: Symptom): boolean => {
     if (isOverloaded) return followsFromOverload(symptom, slow, graph);
     if (isOpen) return followsFromOpenSlowdown(symptom);
-    return symptom.kind === 'work' && symptom.failures.class === 'timeout';
+    return symptom.form === 'failed' && symptom.failures.class === 'timeout';
   };
   for (const symptom of graph.listSymptomsAt(slow.key))
     if (graph.isUnlinked(symptom) && isConsequence(symptom)) graph.link(symptom, [slow], 'consequence');
 }
 
 function followsFromOpenSlowdown(symptom: Symptom): boolean {
-  if (symptom.kind === 'work') return hasWaited(symptom.failures);
+  if (symptom.form === 'failed') return hasWaited(symptom.failures);
   return symptom.kind === 'client' && symptom.failures?.class !== 'local';
 }
 
@@ -120,7 +120,7 @@ function followsFromOpenSlowdown(symptom: Symptom): boolean {
  */
 function followsFromOverload(symptom: Symptom, slow: SlowSymptom, graph: Graph): boolean {
   if (symptom.kind === 'member') return readLossKind(symptom.member) === 'frozen';
-  if (symptom.kind === 'work') return !isDefect(symptom.failures) && symptom.sinceUnixMs >= slow.sinceUnixMs;
+  if (symptom.form === 'failed') return !isDefect(symptom.failures) && symptom.sinceUnixMs >= slow.sinceUnixMs;
   if (symptom.kind === 'calls') return isOnlyCallerWaiting(symptom, graph);
   return followsFromOpenSlowdown(symptom);
 }

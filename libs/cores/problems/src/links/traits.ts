@@ -7,11 +7,11 @@
 import type { ProblemKind } from '@muster/contracts';
 import { SETTLING_MS } from '@muster/reports';
 import type { Fault } from '../input/fault.js';
-import type { Symptom } from '../symptoms/symptom.js';
+import type { Selector, Symptom } from '../symptoms/symptom.js';
 
 export interface CauseTraits {
   /** Gives the type of the cause's symptoms, for a kind of cause that has no type of its own in `cause.ts`. */
-  readonly symptomKind?: Symptom['kind'];
+  readonly symptomKind?: Selector;
   /**
    * Gives the kind and the fault of the problem. A cause with fixed values here blames its service, if it has one, and
    * concerns the members in its symptoms. With the value `from-evidence`, a rule in `verdict/judge-cause.ts` decides
@@ -179,7 +179,7 @@ export type KindsFromEvidence<Trait extends keyof CauseTraits> = KindsWith<Trait
 
 /** Gives the kinds of symptom that a kind of cause may have. */
 export type SymptomKindOf<Kind extends CauseKind> = (typeof CAUSE_TRAITS)[Kind] extends { symptomKind: infer Named }
-  ? Named & Symptom['kind']
+  ? Named & Selector
   : Symptom['kind'];
 
 export const getTraits = ({ kind }: { readonly kind: CauseKind }): CauseTraits => CAUSE_TRAITS[kind];

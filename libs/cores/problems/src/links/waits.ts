@@ -26,7 +26,7 @@ export function doGetAnswers(reports: readonly Calls[]): boolean {
 
 /** True for work that has failed only because its caller stopped waiting for the answer. */
 export const isAbandoned = (symptom: Symptom): boolean =>
-  symptom.kind === 'work' && symptom.failures.code === 'abandoned';
+  symptom.form === 'failed' && symptom.failures.code === 'abandoned';
 
 /** True if the called side shows trouble by itself: another service fails on it too, or it reports failures. */
 export function isTargetTroubled({ service, target }: CallsSymptom, graph: Graph): boolean {

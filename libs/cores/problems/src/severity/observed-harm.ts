@@ -2,14 +2,10 @@
 import {
   addressIn,
   type Calls,
-  CLEAR_SHARE,
-  computeTallyShare,
   countAbove,
   HANDFUL,
   isBroker,
   isConnections,
-  isHandler,
-  isJob,
   ORDINARY_SHARE,
   findProductName,
   sumBy,
@@ -18,31 +14,23 @@ import {
 import { type Facts, getFreshReport, extractKeyName, type Watched } from '../input/facts.js';
 import { computeMeanDurationMs } from '../links/added-time.js';
 import { isBatch } from '../links/slow-verdict.js';
-import { losesWrites } from '../symptoms/of-hidden.js';
-import { countRouteFailures } from '../symptoms/of-work.js';
+import type { LossSymptom, WorkSymptom } from '../symptoms/loss.js';
 import {
-  type AbsentSymptom,
   type CallsSymptom,
-  type CaughtSymptom,
-  type DeadLettersSymptom,
   type GroupSymptom,
   type LimitSymptom,
   type MemberSymptom,
   filterByKind,
-  type RejectedSymptom,
   type SlowSymptom,
   type Symptom,
   type UnheldSymptom,
-  type WorkSymptom,
 } from '../symptoms/symptom.js';
 import { isPeer, isServing } from '../topology/members.js';
-import { findRolloutAtOnset } from '../topology/rollouts.js';
 import { COORDINATOR, type Context, type Service } from '../topology/topology.js';
-import { estimateRouteShare, measureFailedShares } from './failed-share.js';
+import { measureFailedShares } from './failed-share.js';
 import { findWorstHarm, type Harm, type HarmKind } from './harm.js';
-import { isOutage } from './lost-work.js';
-import { assessDeadLetters, omitPassedOnErrors } from './dead-letters.js';
-import { assessRejection } from './rejected-work.js';
+import { countOnce } from './counted-once.js';
+import { isOutage, rateLoss } from './lost-work.js';
 import { assessUnfailedWork } from './unfailed-work.js';
 import { assessUnheldPartitions } from './unheld-partitions.js';
 
@@ -55,75 +43,31 @@ const HARMS_OF_GROUPS: Readonly<Record<GroupSymptom['condition'], HarmKind>> = {
 };
 
 /** Returns the worst harm that the symptoms show. All symptoms must have the given key. */
-export function assessHarm(key: string, shown: readonly Symptom[], context: Context, wasCritical: boolean): Harm {
-  const symptoms = omitPassedOnErrors(shown);
-  const shares = measureFailedShares(key, symptoms, context);
-  const harms = omitNoticedWrites(symptoms).map((symptom): Harm => {
-    if (symptom.kind === 'rejected') return assessRejection(symptom, context.facts, wasCritical);
-    if (symptom.kind === 'dead-letters') return assessDeadLetters(symptom, context.facts, wasCritical);
+export function assessHarm(key: string, symptoms: readonly Symptom[], context: Context, wasCritical: boolean): Harm {
+  const losses = countOnce(filterByKind('loss', symptoms));
+  const shares = measureFailedShares(key, losses, context);
+  const harms = symptoms.flatMap((symptom): Harm | [] => {
     if (symptom.kind === 'unheld') return assessUnheldPartitions(symptom, context.facts, wasCritical);
-    const kind = assessSymptom(symptom, context.facts);
-    return {
-      key,
-      kind,
-      ...(symptom.kind === 'unused' && { route: symptom.route }),
-      lostShare: findLostShare(symptom, context.facts),
-    };
+    return symptom.kind === 'loss' ? [] : { key, kind: assessSymptom(symptom, context.facts) };
   });
-  for (const routeSymptoms of Map.groupBy(filterByKind('work', symptoms), (work) => work.route).values())
-    harms.push(assessRoute(routeSymptoms));
+  for (const ofSeries of Map.groupBy(losses, identifyLoss).values()) harms.push(rateLoss(ofSeries, wasCritical));
+  // A mark outlasts its failures, and must not make a page of those that were none.
+  if (filterByKind('failed', losses).some((work) => failsOnLastMember(work) && (wasCritical || !work.isLeftOver)))
+    harms.push({ key, kind: 'route-fails' });
   for (const calls of filterByKind('calls', symptoms)) harms.push(...assessUnfailedWork(calls, context.facts));
   // A share is known only if enough requests have failed, so the count need not be checked again.
   if (isOutage({ count: Infinity, isFailure: true, ofService: shares.shareSinceOnset ?? shares.failedShare ?? 0 }))
     harms.push({ key, kind: 'requests-fail' });
-  const lostShare = Math.max(0, ...harms.map((harm) => harm.lostShare ?? 0));
+  const missed = filterByKind('missed', symptoms).map(({ job }) => job.share);
+  const lostShare = Math.max(0, ...missed, ...harms.map((harm) => harm.lostShare ?? 0));
   return { ...findWorstHarm(harms, key), lostShare, ...shares };
 }
 
-/** Returns the share of good work that a symptom shows to be lost over a longer time. */
-function findLostShare(symptom: Symptom, facts: Facts): number {
-  if (!symptom.isMaterial) return 0;
-  // Work that meets a new error since a release has probably not ended as it should.
-  if (symptom.kind === 'caught')
-    return findRolloutAtOnset(symptom.service.name, [symptom.member], [symptom], facts)
-      ? computeTallyShare(symptom.caught.tally)
-      : 0;
-  if (symptom.kind === 'rise') return symptom.rise.steadyShare;
-  if (symptom.kind === 'missed') return symptom.job.share;
-  if (symptom.kind === 'dry') return symptom.dry.share;
-  if (symptom.kind === 'unused') return symptom.loss.share;
-  return symptom.kind === 'absent' ? symptom.absence.share : 0;
-}
+/** The last seconds and the time since the onset count the same failures, so they must not be added up. */
+const identifyLoss = (symptom: LossSymptom): string =>
+  [symptom.form, symptom.route, symptom.form === 'failed' && symptom.isGradual].join();
 
-/**
- * Leaves out a failing write if work of the same service fails or is refused in this incident. The write is then not
- * lost unnoticed, and that work shows the harm. A route that is seen to swallow the error keeps its symptom.
- */
-function omitNoticedWrites(symptoms: readonly Symptom[]): readonly Symptom[] {
-  const isNoticed = symptoms.some(({ kind, isMaterial }) => isMaterial && (kind === 'work' || kind === 'rejected'));
-  return isNoticed
-    ? symptoms.filter((symptom) => symptom.kind !== 'caught' || symptom.caught.to === undefined)
-    : symptoms;
-}
-
-/** Returns the harm that one failing route does. `symptoms` holds the symptoms of that route on all members. */
-function assessRoute(symptoms: readonly WorkSymptom[]): Harm {
-  const { key, route, total, sinceChange, isOnTop } = symptoms[0] as WorkSymptom;
-  // No good work is lost if as many requests succeed as usual. Only extra requests fail then, such as one client's retries.
-  if (isOnTop) return { key, route, kind: 'some-fail' };
-  if (isHandler(route) && symptoms.some(({ isStuck }) => isStuck))
-    return { key, route, kind: 'consumers-stopped', lostShare: 1 };
-  // For a scheduled job only recent failures count, because its streak of failures can grow over days.
-  const count = isJob(route) ? sumBy(symptoms, ({ failures }) => failures.failed) : countRouteFailures(symptoms);
-  const ofSeries = estimateRouteShare({ failed: count, count: Math.max(1, count, total) }, sinceChange);
-  const kind = isOutage({ count, isFailure: true, ofSeries }) ? 'route-fails' : 'some-fail';
-  return { key, route, kind, lostShare: count < HANDFUL ? 0 : ofSeries };
-}
-
-function assessSymptom(
-  symptom: Exclude<Symptom, RejectedSymptom | DeadLettersSymptom | UnheldSymptom>,
-  facts: Facts,
-): HarmKind {
+function assessSymptom(symptom: Exclude<Symptom, LossSymptom | UnheldSymptom>, facts: Facts): HarmKind {
   switch (symptom.kind) {
     case 'bus':
       return 'blind';
@@ -146,19 +90,10 @@ function assessSymptom(
       return symptom.overdue >= HANDFUL ? 'work-hangs' : 'none';
     case 'slow':
       return assessSlowWork(symptom, facts);
-    case 'unused':
-      return 'route-unused';
     case 'run':
       return 'job-undone';
     case 'missed':
       return 'job-missed';
-    case 'caught':
-      return assessCaught(symptom);
-    case 'dry':
-      return 'output-stopped';
-    case 'absent':
-      return assessAbsence(symptom);
-    case 'rise':
     case 'version':
       return 'some-fail';
     case 'limit':
@@ -168,8 +103,6 @@ function assessSymptom(
     case 'crash':
     case 'shortage':
       return (symptom.isMaterial ? assessLoss(symptom.service) : undefined) ?? 'reserve-lost';
-    case 'work':
-      return assessMarkedMember(symptom);
     case 'external':
     case 'dependency':
       return 'none';
@@ -193,28 +126,13 @@ function assessMember({ condition, service, member }: MemberSymptom): HarmKind {
   return condition === 'stalls' && loss === 'no-member' ? 'only-stalling' : (loss ?? 'reserve-lost');
 }
 
-/**
- * Returns a harm if the member is marked as failing all its requests, and too few other members serve. In all other
- * cases, failing requests are judged route by route in `assessRoute`.
- */
-function assessMarkedMember({ isMarked, member, service }: WorkSymptom): HarmKind {
-  const failsEverything = isMarked && member.failing?.isTotal === true;
-  return failsEverything && assessLoss(service) !== undefined ? 'route-fails' : 'none';
-}
+/** True if the member is marked as failing all its requests, and too few other members serve. */
+const failsOnLastMember = ({ isMarked, isOnTop, member, service }: WorkSymptom): boolean =>
+  isMarked && !isOnTop && member.failing?.isTotal === true && assessLoss(service) !== undefined;
 
 /** The last few descriptors are no reserve, because the count is a snapshot of sockets that open and close. */
 function assessLimit({ limit: { resource, used, limit } }: LimitSymptom): HarmKind {
   return resource === 'files' && limit - used < HANDFUL ? 'connections-reset' : 'reserve-lost';
-}
-
-function assessCaught(symptom: CaughtSymptom): HarmKind {
-  if (losesWrites(symptom)) return 'writes-lost';
-  return symptom.isMaterial ? 'errors-caught' : 'none';
-}
-
-function assessAbsence({ isMaterial, share }: AbsentSymptom): HarmKind {
-  if (!isMaterial) return 'none';
-  return share >= CLEAR_SHARE ? 'no-traffic' : 'less-traffic';
 }
 
 function assessCalls({ target, calls, isFailing, isBlocking }: CallsSymptom, facts: Facts): HarmKind {

@@ -9,7 +9,7 @@ import { isAnyBlindTo } from '../input/observation.js';
 import type { Cause, CauseOf, ZoneCause } from '../links/cause.js';
 import { getTraits } from '../links/traits.js';
 import { isOnlyWaiting } from '../links/waits.js';
-import { type CallsSymptom, filterByKind, type Symptom } from '../symptoms/symptom.js';
+import { type CallsSymptom, filterByKind, isOf, type Symptom } from '../symptoms/symptom.js';
 import { type Context, isObserved, type Service } from '../topology/topology.js';
 import type { Harm } from './harm.js';
 import { assessLoss } from './observed-harm.js';
@@ -57,7 +57,7 @@ export function doubtHarmless(harm: Harm, { facts, topology }: Context): Harm {
 
 /** If two public services lose their traffic together, treat it as an outage, and not as a planned shutdown. */
 function presumeOutage({ key, symptoms }: CauseOf<'absent'>): Harm[] {
-  const busyCount = symptoms.filter(({ absence }) => absence.expected >= HANDFUL).length;
+  const busyCount = symptoms.filter(({ loss }) => loss.good + loss.lost >= HANDFUL).length;
   return busyCount > 1 ? [{ kind: 'no-traffic', key }] : [];
 }
 
@@ -106,8 +106,11 @@ const toUnobservedHarm = ({ key }: Service): Harm => ({ kind: 'unobserved', key 
  * to problems that are already critical, because a pause in the traffic is no repair.
  */
 export function presumeUntriedStillFails(symptoms: readonly Symptom[]): Harm[] {
-  const reports = [...filterByKind('calls', symptoms).flatMap(({ calls }) => calls), ...filterByKind('work', symptoms)];
+  const reports = [
+    ...filterByKind('calls', symptoms).flatMap(({ calls }) => calls),
+    ...filterByKind('failed', symptoms),
+  ];
   const isUntried = reports.length > 0 && reports.every(({ n, failures }) => n === 0 && Boolean(failures?.streak));
-  const sufferer = symptoms.find(({ kind }) => kind === 'calls' || kind === 'work');
+  const sufferer = symptoms.find((symptom) => isOf(symptom, 'calls', 'failed'));
   return sufferer !== undefined && isUntried ? [{ kind: 'unobserved', key: sufferer.key }] : [];
 }

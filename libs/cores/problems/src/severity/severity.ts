@@ -11,6 +11,7 @@ import type { Graph } from '../links/graph.js';
 import { getTraits } from '../links/traits.js';
 import type { Symptom } from '../symptoms/symptom.js';
 import { type Context, type Service, readNewestTag } from '../topology/topology.js';
+import { withClientsOfEntry } from './counted-once.js';
 import { findWorstHarm, type Harm, isWorseHarm } from './harm.js';
 import { assessHarm } from './observed-harm.js';
 import { doubtHarmless, presumeHarms, presumeUntriedStillFails } from './presumed-harm.js';
@@ -77,7 +78,7 @@ function findWorstRating(ratingsByKey: ReadonlyMap<string, Rating>, incidentKey:
 }
 
 function rateSufferers(causes: readonly Cause[], symptoms: readonly Symptom[], context: Context): Map<string, Rating> {
-  const symptomsByKey = Map.groupBy(symptoms, ({ key }) => key);
+  const symptomsByKey = Map.groupBy(withClientsOfEntry(symptoms, context), ({ key }) => key);
   const harms = new Map<string, Harm>();
   for (const [key, symptomsOfKey] of symptomsByKey)
     harms.set(key, doubtHarmless(assessHarm(key, symptomsOfKey, context, wasCritical(key, context)), context));

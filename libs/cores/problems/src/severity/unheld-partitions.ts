@@ -11,7 +11,7 @@ import { isOutage } from './lost-work.js';
  */
 export function assessUnheldPartitions({ key, gap, reader }: UnheldSymptom, facts: Facts, wasCritical: boolean): Harm {
   const lostRate = sumBy(gap.topics, estimateLostRate);
-  const workRate = facts.reports?.baselines.get(reader.name)?.outcomes.all.goodWork?.expectGood(1) ?? 0;
+  const workRate = facts.reports?.baselines.get(reader.name)?.ledger.all.goodWork?.expectGood(1) ?? 0;
   const ofService = lostRate === 0 ? 0 : lostRate / Math.max(workRate, gap.usualRate);
   const losses = gap.topics.map((topic) => ({
     count: estimateLostRate(topic) * gap.sinceMs,

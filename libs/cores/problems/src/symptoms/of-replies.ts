@@ -10,14 +10,16 @@ import {
   type Figures,
   isAwaitedHandler,
   isDestination,
+  isLoss,
   MANY_FAILURES,
-  QUIET_STREAK,
+  type Tally,
   selectOutageReports,
   STREAK_EXPLAINS_MS,
   sumBy,
   type Target,
 } from '@muster/reports';
 import { hasWaited, isErrorStatus } from '../input/errors.js';
+import type { Past } from '../input/past.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { MissingReplies } from './symptom.js';
 
@@ -33,6 +35,15 @@ export function failsForSenders(reports: readonly RouteReport[], { key }: Servic
     isDestination(to) && isErrorStatus(failures) ? failures?.failed : 0,
   );
   return errorReplies >= failed / 2;
+}
+
+/** Failures that are too few to open a problem at once still open one if their share stays high for long enough. */
+export function hasLastedInWindows({ failed, count }: Tally, id: string, past: Past): boolean {
+  const share = failed / count;
+  return (
+    share >= MANY_FAILURES.share &&
+    isLoss('failed', { evidence: 'lasting', count: failed, share, ms: past.measureLastingMs(id) })
+  );
 }
 
 /** Leaves out all failures but recent timeouts, because the receiver reports the errors with which it replies. */
@@ -55,17 +66,15 @@ export function findMissingReplies(calls: readonly Calls[], target: Target, { pa
     const [failed, count] = [sumBy(figures, countUnanswered), sumBy(figures, countSent)];
     if (failed === 0) return [];
     const sender = reports[0]?.from.service;
-    const measureLastingMs = (what: string): number => past.measureLastingMs(`${what}/${sender}/${destination}`);
     const isEnough = (isOpen: boolean): boolean => selectOutageReports(figures, { isOpen }).length > 0;
-    // Too few missing replies to open a problem at once still open one if their share stays high for long enough.
-    const hasHighShare = isEnough(true) && failed >= MANY_FAILURES.from.share * count;
-    const isLasting = hasHighShare && measureLastingMs('unanswered') >= QUIET_STREAK.lastingMs;
+    const isLasting =
+      isEnough(true) && hasLastedInWindows({ failed, count }, `unanswered/${sender}/${destination}`, past);
     return {
       count,
       failed,
       calls: reports.filter((report) => countUnanswered(keepUnanswered(report)) > 0),
       isFailing: isLasting || isEnough(past.open.has(target.key)),
-      mostlyForMs: failed > count / 2 ? measureLastingMs('mostly-unanswered') : 0,
+      mostlyForMs: failed > count / 2 ? past.measureLastingMs(`mostly-unanswered/${sender}/${destination}`) : 0,
     };
   });
 }

@@ -20,22 +20,28 @@ import {
   isOfRollout,
   isRequest,
   type Judging,
-  MANY_FAILURES,
   MINOR_SHARE,
   ORDINARY_SHARE,
-  QUIET_STREAK,
+  computeTallyShare,
+  haveOtherShares,
+  isMostBeyondChance,
+  type Clients,
   measureTroubleMs,
+  STOPPED,
   sumBy,
   type Tally,
   findCommonestFailure,
+  WINDOW_MS,
 } from '@muster/reports';
 import { hasWaited, isBug } from '../input/errors.js';
 import { type Facts, getFreshReport, buildConsumerGroupKey, convertToUnixMs, type Watched } from '../input/facts.js';
 import { isAnswering, isPeer } from '../topology/members.js';
 import { findSharedRollout } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
-import { failsForSenders } from './of-replies.js';
-import { ANY_ROUTE, type HandlerSymptom, type WorkSymptom } from './symptom.js';
+import { findGradualFailures, readSinceOnset } from './of-gradual-failures.js';
+import { failsForSenders, hasLastedInWindows } from './of-replies.js';
+import { ANY_ROUTE, type WorkSymptom } from './loss.js';
+import type { HandlerSymptom } from './symptom.js';
 import { compareWithUsual } from './usual-failures.js';
 
 /** The figures that one member reports about one failing route. */
@@ -46,6 +52,7 @@ interface RouteJudgement {
   readonly total: number;
   readonly isUsual: boolean;
   readonly isOnTop: boolean;
+  readonly clients: Clients | undefined;
   /** The reports whose failures are enough to open a new problem. */
   readonly established: ReadonlySet<MemberRoute>;
   /** The reports whose failures are enough to open a new problem, or to keep the service's open problem open. */
@@ -84,6 +91,11 @@ export function tallyRequests(members: readonly Watched[], facts: Facts, withinM
 }
 
 export function findWorkSymptoms(service: Service, context: Context): WorkSymptom[] {
+  const inWindow = findInWindow(service, context);
+  return [...inWindow, ...findGradualFailures(service, inWindow, context)];
+}
+
+function findInWindow(service: Service, context: Context): WorkSymptom[] {
   const { facts } = context;
   const answering = service.expected.filter(isAnswering);
   const reportsByMember = answering.map((member) =>
@@ -102,31 +114,78 @@ export function findWorkSymptoms(service: Service, context: Context): WorkSympto
   const marked = new Set(reportsByMember.flatMap((reports) => findMarkedRoute(reports) ?? []));
 
   return [...Map.groupBy(reportsByMember.flat(), ({ route }) => route)].flatMap(([route, reports]) => {
-    const { total, isUsual, isOnTop, established, failing } = judgeRoute(route, reports, answering, service, context);
-    const sinceChange = facts.reports?.baselines.get(service.name)?.series.get(route)?.outcomes.failures.sinceChange;
+    const { total, isUsual, isOnTop, clients, established, failing } = judgeRoute(
+      route,
+      reports,
+      answering,
+      service,
+      context,
+    );
+    const ledger = facts.reports?.baselines.get(service.name)?.series.get(route)?.ledger;
+    const [sinceChange, sinceOnset] = [ledger?.failures.sinceChange, readSinceOnset(ledger)];
+    const failed = Math.max(1, sumBy(reports, countLost));
+    const share = estimateRouteShare({ failed, count: Math.max(failed, total) }, sinceChange);
     const countsByMark = (report: MemberRoute): boolean =>
       marked.has(report) && (!isUsual || report.member.failing?.isTotal === true);
     const noticed = reports.filter((report) => failing.has(report) || countsByMark(report));
     const material = new Set(addSameVersion(noticed, reports, service, context));
     return Array.from(new Set([...reports, ...material]), (report): WorkSymptom => {
       const markedUnixMs = marked.has(report) ? report.member.failing?.sinceUnixMs : undefined;
+      const [lost, sinceMs, isEstablished] = [
+        countLost(report),
+        measureSinceMs(report, sinceOnset, sinceChange),
+        established.has(report),
+      ];
+      const good = Math.max(0, report.n - lost);
       return {
-        kind: 'work',
+        kind: 'loss',
+        form: 'failed',
+        loss: { sinceMs, good, lost, share: (share * lost) / failed, isLasting: isEstablished, clients },
         key: service.key,
         service,
         ...report,
         total,
         sinceChange,
+        sinceOnset,
+        isGradual: false,
+        isInDoubt: false,
         isStuck: report.isStuck === true,
         isMaterial: material.has(report) && countsForService(report),
         isOnTop,
         isMarked: marked.has(report),
-        isEstablished: established.has(report),
+        isEstablished,
         isLeftOver: !failing.has(report) && hasFewRecentFailures(report, facts),
-        sinceUnixMs: Math.min(convertToUnixMs(measureTroubleMs([report]), facts), markedUnixMs ?? Infinity),
+        sinceUnixMs: Math.min(convertToUnixMs(sinceMs, facts), markedUnixMs ?? Infinity),
       };
     });
   });
+}
+
+/** For a scheduled job only recent failures count, because its streak of failures can grow over days. */
+const countLost = ({ route, failures }: MemberRoute): number =>
+  isJob(route) ? failures.failed : countFailuresOrStreak(failures);
+
+/** A long streak dates the onset exactly. If only a part of the work fails, its streaks are short, and the ledger dates it. */
+function measureSinceMs(
+  report: MemberRoute,
+  sinceOnset: WorkSymptom['sinceOnset'],
+  sinceChange: WorkSymptom['sinceChange'],
+): number {
+  const streakMs = measureTroubleMs([report]);
+  const ledgerMs = sinceOnset && !sinceOnset.isDoubtful ? Math.min(sinceOnset.sinceMs, sinceChange?.ms ?? 0) : 0;
+  return streakMs < WINDOW_MS && ledgerMs > WINDOW_MS ? ledgerMs : streakMs;
+}
+
+/**
+ * Returns the share of a route's work that fails. In a single window, chance can turn a third of a few requests into
+ * most of them. So a longer count that shows less prevails, unless the window differs from it, or from a half, by more
+ * than chance. A count that does not hold more failures than the window has not seen this trouble yet.
+ */
+function estimateRouteShare(inWindow: Tally, sinceChange: Tally | undefined): number {
+  const ofWindow = computeTallyShare(inWindow);
+  if (ofWindow <= 1 / 2 || sinceChange === undefined || sinceChange.failed <= inWindow.failed) return ofWindow;
+  const isProven = isMostBeyondChance(inWindow) || haveOtherShares(inWindow, sinceChange);
+  return isProven ? ofWindow : Math.min(ofWindow, computeTallyShare(sinceChange));
 }
 
 /** Decides on which members a route fails, by comparing its failures with its requests on all answering members. */
@@ -144,7 +203,7 @@ function judgeRoute(
   const reportedCount = sumBy(reports, ({ n }) => n);
   const peerFigures = peerLoads.map((load) => ({ n: Math.floor((load * reportedCount) / reports.length) }));
   const figures = [...reports, ...peerFigures];
-  const { isUsual, isOnTop } = compareWithUsual(service, reports, figures, context);
+  const { isUsual, isOnTop, clients } = compareWithUsual(service, reports, figures, context);
 
   // A handler or job counts as failing only if it has failed without a success for a long time. The number of failures
   // is no guide, because a Kafka client retries at once and so inflates that number. A failure that reaches a waiting
@@ -154,16 +213,18 @@ function judgeRoute(
   const findFailing = (isOpen: boolean): MemberRoute[] =>
     route === ANY_ROUTE || isUsual ? [] : findFailingReports(reports, figures, { isOpen, only });
   const enoughToStayOpen = findFailing(true);
-  // Failures that are too few to open a problem at once still open a problem if their share stays high for long enough.
-  const hasHighShare = countRouteFailures(enoughToStayOpen) >= MANY_FAILURES.from.share * total;
-  const isLasting = hasHighShare && past.measureLastingMs(`${key} ${route}`) >= QUIET_STREAK.lastingMs;
+  const isLasting = hasLastedInWindows(
+    { failed: countRouteFailures(enoughToStayOpen), count: total },
+    `${key} ${route}`,
+    past,
+  );
   const established = new Set(isLasting ? enoughToStayOpen : findFailing(false));
   const continuing = !isUsual && past.isReported(key, route) ? findContinuing(reports) : [];
   const stillFailing = enoughToStayOpen.filter(
     (report) => past.open.has(key) || timesOutOnBlamedServer(report, context),
   );
   const failing = new Set([...established, ...stillFailing, ...continuing]);
-  return { total, isUsual, isOnTop, established, failing };
+  return { total, isUsual, isOnTop, clients, established, failing };
 }
 
 /**
@@ -213,8 +274,15 @@ function listFailingRoutes(member: Watched, facts: Facts): readonly RouteReport[
       hasOnlyOldConnectErrors && calls.some((call) => call.to === failures.via && call.n > 0 && !call.failures?.streak)
     );
   };
+  // Requests that fail before routing are counted under a name that never succeeds, so other routes show their repair.
+  const isRoutedAgain = ({ route, failures: { lastMs } }: RouteReport): boolean => {
+    if (!route.endsWith('*') || lastMs < STOPPED.leastMs) return false;
+    const { series, ledger } = facts.reports?.baselines.get(member.service) ?? {};
+    const hasSucceeded = (series?.get(route)?.ledger.goodWork?.goodTotal ?? 0) > 0;
+    return !hasSucceeded && ledger?.all.failures.hasStoppedFailing === true;
+  };
   const failsWithoutRoute = routes.length === 0 && (failed !== 0 || isMarkedForErrors(member));
-  if (!failsWithoutRoute) return routes.filter((route) => !isOver(route));
+  if (!failsWithoutRoute) return routes.filter((route) => !isOver(route) && !isRoutedAgain(route));
   const failures = { failed, streak: 0, streakMs: 0, lastMs: 0, code: String(status) };
   return [{ route: ANY_ROUTE, n: count, failures }];
 }

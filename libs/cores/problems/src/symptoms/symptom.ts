@@ -1,18 +1,13 @@
 /** Declares the kinds of symptoms. A symptom is an observation that something is worse than usual, without a reason. */
-import type { ConsumerGroup, CountedError, Failures, NearLimit } from '@muster/contracts';
+import type { ConsumerGroup, Failures, NearLimit } from '@muster/contracts';
 import type {
   Calls,
-  CaughtError,
   Crashes,
-  DeadLetterLoss,
-  DryTopic,
+  FailedLoss,
   FailedProgram,
+  Form,
   Gap,
-  Loss,
   MissedJob,
-  LostTraffic,
-  Rejection,
-  Rise,
   Rollout,
   SlowWork,
   Tally,
@@ -20,22 +15,8 @@ import type {
 } from '@muster/reports';
 import type { Facts, Job, Outage, Script, Watched } from '../input/facts.js';
 import type { Service } from '../topology/topology.js';
-
-interface Base {
-  /** The key that a problem would have if this symptom were its cause, such as `service/orders`. */
-  readonly key: string;
-  /**
-   * True if the symptom is bad enough for a problem. Other symptoms only confirm or pass on trouble that is elsewhere.
-   */
-  readonly isMaterial: boolean;
-  readonly sinceUnixMs: number;
-  /**
-   * True if the failures have ended, and the member is only still marked as failing or still has a low health score.
-   */
-  readonly isLeftOver?: boolean;
-  /** True if later reports show that the trouble has stopped. The symptom then only keeps an open problem open. */
-  readonly hasEnded?: boolean;
-}
+import type { Base } from './base.js';
+import type { LossSymptom } from './loss.js';
 
 interface OfService extends Base {
   readonly service: Service;
@@ -45,97 +26,6 @@ interface OfMember extends OfService {
   readonly member: Watched;
 }
 
-/** One route, message handler or job fails or hangs on one member. Requests, messages and jobs are all called work. */
-export interface WorkSymptom extends OfMember {
-  readonly kind: 'work';
-  readonly route: string;
-  readonly n: number;
-  readonly failures: Failures;
-  readonly isStuck: boolean;
-  /** The estimated number of requests to this route on all members, in the period that the failures cover. */
-  readonly total: number;
-  /** Counts the work of this route on all members since its share of failures last changed, if that is known. */
-  readonly sinceChange: (Tally & { readonly ms: number }) | undefined;
-  /** True if the failures are enough to open a new problem, which takes more than keeping a problem open. */
-  readonly isEstablished: boolean;
-  /** True if the route still has its usual number of successes, so that only additional requests fail. */
-  readonly isOnTop: boolean;
-  /** True if the member is marked as failing because of errors, and this route has the most errors on that member. */
-  readonly isMarked: boolean;
-}
-
-/** This route name stands for all requests together. It is used for members that do not report their routes. */
-export const ANY_ROUTE = '';
-
-/** One route, handler or job has failed more often than usual for several minutes. */
-export interface RiseSymptom extends OfService {
-  readonly kind: 'rise';
-  readonly route: string;
-  readonly rise: Rise;
-  /** The most common error of the route. */
-  readonly failures: Failures;
-}
-
-/**
- * Redirects, refusals or error replies have replaced good work of a route or handler. The route is `ANY_ROUTE` for a
- * whole service.
- */
-export interface RejectedSymptom extends OfService {
-  readonly kind: 'rejected';
-  readonly route: string;
-  readonly status: number;
-  /** True if handlers answer messages with errors. The status then only stands for those replies. */
-  readonly isOfMessages: boolean;
-  readonly rejection: Rejection;
-  /** This share of the good work of the whole service is lost, on this route and on others that are rejected too. */
-  readonly shareOfService: number;
-  /** Counts the routes and handlers of the service that are seen to lose work in this way. */
-  readonly routeCount: number;
-  /** The error that most of the refused requests have met. The field is undefined if the agent sees no such error. */
-  readonly error: CountedError | undefined;
-  /** True if that error is no deliberate answer, but a failed call or a bug. */
-  readonly hasUnplannedError: boolean;
-}
-
-/** On one member, a new error hits most work of a route, or most calls of a write, although that work ends well. */
-export interface CaughtSymptom extends OfMember {
-  readonly kind: 'caught';
-  readonly caught: CaughtError;
-}
-
-/** A service takes in as much as usual, but no longer sends to a topic what it used to send for that input. */
-export interface DrySymptom extends OfService {
-  readonly kind: 'dry';
-  readonly dry: DryTopic;
-}
-
-/** A handler meets an error in more records than usual, and passes them on to another topic. */
-export interface DeadLettersSymptom extends OfService {
-  readonly kind: 'dead-letters';
-  readonly loss: DeadLetterLoss;
-  /** These services read the receiving topic. */
-  readonly readers: readonly Service[];
-  /** True if one of them does not fail on those records, as with a topic for retries. */
-  readonly isRetried: boolean;
-}
-
-/** A route or handler gets no more work, while the rest of its service does and nothing has taken its place. */
-export interface UnusedSymptom extends OfService {
-  readonly kind: 'unused';
-  readonly route: string;
-  readonly loss: Loss;
-}
-
-/** A service that used to receive steady traffic no longer receives requests. */
-export interface AbsentSymptom extends OfService {
-  readonly kind: 'absent';
-  readonly absence: LostTraffic;
-  /** True if the service is an entry, which means that most of its requests usually come from outside the cluster. */
-  readonly isEntry: boolean;
-  /** The service's usual share of all requests that come from outside the cluster. */
-  readonly share: number;
-}
-
 /**
  * A service's calls to some external hosts fail or wait. The symptom can open a problem only if the share of
  * failed calls has jumped.
@@ -143,7 +33,7 @@ export interface AbsentSymptom extends OfService {
 export interface ExternalSymptom extends OfService {
   readonly kind: 'external';
   readonly calls: readonly CallsSymptom[];
-  readonly rise: Rise | undefined;
+  readonly rise: FailedLoss | undefined;
 }
 
 /** A message handler has been running for a long time, and the agent does not see the handler wait for any call. */
@@ -312,14 +202,7 @@ export type OwnSymptom = Base &
   );
 
 export type Symptom =
-  | WorkSymptom
-  | RiseSymptom
-  | RejectedSymptom
-  | CaughtSymptom
-  | DrySymptom
-  | DeadLettersSymptom
-  | UnusedSymptom
-  | AbsentSymptom
+  | LossSymptom
   | ExternalSymptom
   | HandlerSymptom
   | ClientSymptom
@@ -339,13 +222,18 @@ export type Symptom =
   | MissedSymptom
   | OwnSymptom;
 
-export type SymptomOf<K extends Symptom['kind']> = Extract<Symptom, { readonly kind: K }>;
+/** A loss can also be selected by its form. */
+export type Selector = Symptom['kind'] | Form;
+export type SymptomOf<Name extends Selector> = Extract<Symptom, { readonly kind: Name } | { readonly form: Name }>;
 
-export const filterByKind = <K extends Symptom['kind']>(kind: K, symptoms: readonly Symptom[]): SymptomOf<K>[] =>
-  symptoms.filter((symptom): symptom is SymptomOf<K> => symptom.kind === kind);
+export const isOf = ({ kind, form }: Symptom, ...names: Selector[]): boolean =>
+  names.some((name) => name === kind || name === form);
+
+export const filterByKind = <Name extends Selector>(name: Name, symptoms: readonly Symptom[]): SymptomOf<Name>[] =>
+  symptoms.filter((symptom): symptom is SymptomOf<Name> => symptom.kind === name || symptom.form === name);
 
 /** Returns the members that have the given symptoms, without duplicates. */
-export const listMembersWithSymptoms = (symptoms: readonly OfMember[]): Watched[] => [
+export const listMembersWithSymptoms = (symptoms: readonly Pick<OfMember, 'member'>[]): Watched[] => [
   ...new Map(symptoms.map(({ member }) => [member.nodeId, member])).values(),
 ];
 
@@ -355,9 +243,3 @@ export const listMembersWithSymptoms = (symptoms: readonly OfMember[]): Watched[
  */
 export const isSlowness = (symptom: Symptom): boolean =>
   symptom.kind === 'slow' || (symptom.kind === 'group' && symptom.condition === 'lags');
-
-/** True if the symptom shows the errors of the handler that has the dead letters. Both must be of one service. */
-export function isErrorOfHandler(symptom: Symptom, { loss: { handler, counted } }: DeadLettersSymptom): boolean {
-  if (symptom.kind === 'work' || symptom.kind === 'rise') return symptom.route === handler;
-  return symptom.kind === 'caught' && [handler, counted?.operation].includes(symptom.caught.of);
-}

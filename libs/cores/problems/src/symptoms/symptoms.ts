@@ -5,19 +5,11 @@ import type { Context, Service } from '../topology/topology.js';
 import { findCallSymptoms, findClientSymptoms } from './of-calls.js';
 import { findGroupSymptoms, findUnconsumedSymptoms } from './of-consumers.js';
 import { findExternalSymptoms } from './of-external-hosts.js';
-import { findCaughtSymptoms } from './of-hidden.js';
 import { findJobSymptoms, findMissedSymptoms, findRunSymptoms } from './of-jobs.js';
-import {
-  findAbsenceSymptoms,
-  findDeadLetterSymptoms,
-  findDrySymptoms,
-  findRejectionSymptoms,
-  findUnusedSymptoms,
-} from './of-losses.js';
+import { findLossSymptoms } from './of-losses.js';
 import { findCrashSymptoms, findMemberSymptoms, findShortageSymptoms, findVersionSymptoms } from './of-members.js';
 import { findMusterSymptoms } from './of-muster.js';
 import { findUnheldSymptoms } from './of-partitions.js';
-import { findRiseSymptoms } from './of-rises.js';
 import { findSlowSymptoms } from './of-slow-work.js';
 import { findHandlerSymptoms, findWorkSymptoms } from './of-work.js';
 import { filterByKind, type Symptom } from './symptom.js';
@@ -31,13 +23,7 @@ const SERVICE_FINDERS: readonly ((service: Service, context: Context) => readonl
   findHandlerSymptoms,
   findClientSymptoms,
   findSlowSymptoms,
-  findRiseSymptoms,
-  findRejectionSymptoms,
-  findAbsenceSymptoms,
-  findUnusedSymptoms,
-  findCaughtSymptoms,
-  findDrySymptoms,
-  findDeadLetterSymptoms,
+  findLossSymptoms,
 ];
 
 export function findSymptoms(context: Context): Symptom[] {

@@ -14,7 +14,7 @@ import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
 import { truncate, TITLE_LENGTH_MAX } from '../input/limits.js';
 import { isCause } from '../links/graph.js';
 import { findPresentShare } from '../severity/harm.js';
-import { losesWrites } from '../symptoms/of-hidden.js';
+import { losesWrites } from '../symptoms/loss.js';
 import { type CallsSymptom, listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
 import { hasCrashedOnCause } from '../verdict/affected.js';
 import type { AffectedParty, Evidence } from '../verdict/verdict.js';
@@ -94,7 +94,7 @@ function formatHidden({ symptoms }: Victim): string | undefined {
   const lost = caught.find(losesWrites);
   if (lost) return plain(`${lost.caught.of} catches the error, and its writes are lost`);
   const [dry] = filterByKind('dry', symptoms);
-  if (dry) return plain(`stopped sending to ${dry.dry.topic}`);
+  if (dry) return plain(`stopped sending to ${dry.route}`);
   return caught[0] && plain(`${caught[0].caught.of} catches errors`);
 }
 
@@ -124,17 +124,17 @@ function formatGroupEffect({ symptoms }: Victim): string | undefined {
 function formatMissingSuccesses({ symptoms, link }: Victim): string | undefined {
   const [rejected] = filterByKind('rejected', symptoms);
   if (rejected) return plain(`${rejected.route} returns ${formatAnswer(rejected)}`);
-  if (link.from.kind === 'unused') return plain(`${link.from.route} is no longer used`);
-  return link.from.kind === 'absent' ? 'gets no requests' : undefined;
+  if (link.from.form === 'unused') return plain(`${link.from.route} is no longer used`);
+  return link.from.form === 'absent' ? 'gets no requests' : undefined;
 }
 
 function wordFailingWork({ symptoms }: Victim, failedShare: number | undefined): Effect | undefined {
-  const work = filterByKind('work', symptoms);
-  const worstRoute = findLargestGroup([...work, ...filterByKind('rise', symptoms)], ({ route }) => route);
+  const work = filterByKind('failed', symptoms);
+  const worstRoute = findLargestGroup(work, ({ route }) => route);
   const failure = findCommonestFailure(worstRoute);
   if (failure === undefined) return undefined;
   const route = worstRoute[0]?.route ?? '';
-  const verb = [...work, ...worstRoute].every(({ failures }) => failures.code === 'hung') ? 'hanging' : 'failing';
+  const verb = work.every(({ failures }) => failures.code === 'hung') ? 'hanging' : 'failing';
   const part = failedShare && isInTotals(route) ? `${formatShare(failedShare)} of` : 'some';
   return {
     effect: `${part} ${chooseWorkNoun(route)}s ${verb}`,

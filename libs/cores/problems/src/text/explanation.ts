@@ -1,12 +1,12 @@
 /** Prints what each stage has found in one evaluation, for `muster replay --explain`. */
 import { formatCount, formatMs, formatNames, formatSeconds, formatShare, plain } from '@muster/explain';
-import { classifyFailure, countFailuresOrStreak } from '@muster/reports';
+import { classifyFailure, identifyError } from '@muster/reports';
 import { computeMeanDurationMs } from '../links/added-time.js';
 import type { Cause } from '../links/cause.js';
 import { type Graph, isCause, type Link } from '../links/graph.js';
 import type { RatedIncident } from '../severity/severity.js';
-import { countRouteRequests } from '../symptoms/of-work.js';
-import type { Symptom, SymptomOf } from '../symptoms/symptom.js';
+import type { LossSymptom } from '../symptoms/loss.js';
+import type { Symptom } from '../symptoms/symptom.js';
 import type { Topology } from '../topology/topology.js';
 import type { Finding } from '../verdict/verdict.js';
 
@@ -31,7 +31,7 @@ export function explanationOf({ topology, graph, incidents, found }: Stages): Ex
   const numbers = new Map(graph.symptoms.map((symptom, index) => [symptom, `S${index + 1}`]));
   const nameNode: NameNode = (node) => (isCause(node) ? formatCause(node) : (numbers.get(node) ?? ''));
   const formatSymptomLine = (symptom: Symptom): string =>
-    `${nameNode(symptom)} ${symptom.kind} on ${symptom.key}${symptom.isMaterial ? ', material' : ''}: ${formatSymptom(symptom)}`;
+    `${nameNode(symptom)} ${symptom.form ?? symptom.kind} on ${symptom.key}${symptom.isMaterial ? ', material' : ''}: ${formatSymptom(symptom)}`;
   return {
     topology: limitLines(formatTopology(topology)),
     symptoms: limitLines(graph.symptoms.map(formatSymptomLine)),
@@ -107,23 +107,23 @@ function formatCause(cause: Cause): string {
 const formatBasis = ({ basis, breakdown }: Link): string =>
   breakdown ? `${basis}: ${breakdown.fault}${breakdown.wait ? ` at ${breakdown.wait.target.key}` : ''}` : basis;
 
-function formatOutcome(symptom: SymptomOf<'rise' | 'rejected' | 'unused' | 'absent' | 'external'>): string {
-  switch (symptom.kind) {
-    case 'rise': {
-      const { route, rise, failures } = symptom;
-      return `${route}, ${rise.failed} of ${rise.count} fail, usually ${formatShare(rise.usualShare)}, via ${failures.via || 'no call'}`;
-    }
-    case 'rejected': {
-      const { route, rejection, status } = symptom;
-      return `${route || 'any route'}, ${rejection.good} of the usual ${Math.round(rejection.expected)} succeed, ${rejection.rejected} get ${status}`;
-    }
-    case 'unused':
-      return `${symptom.route}, ${symptom.loss.good} of the usual ${Math.round(symptom.loss.expected)} arrive`;
-    case 'absent':
-      return `${symptom.absence.good} of at least ${Math.round(symptom.absence.expected)} requests arrive${symptom.isEntry ? ', an entry' : ''}`;
-    case 'external':
-      return `calls to ${formatCount(symptom.calls.length, 'host')} fail or wait`;
-  }
+function formatLoss(symptom: LossSymptom): string {
+  const { good, lost, share, sinceMs, clients } = symptom.loss;
+  const where = `${symptom.route || 'any route'}${'member' in symptom ? ` on ${symptom.member.nodeId}` : ''}`;
+  const figures = `${lost} lost and ${good} good in ${formatSeconds(sinceMs)}, now ${formatShare(share)}`;
+  return [where, figures, clients && formatCount(clients.hurt, 'client'), formatEvidence(symptom)]
+    .filter(Boolean)
+    .join(', ');
+}
+
+function formatEvidence(symptom: LossSymptom): string | undefined {
+  if (symptom.form === 'rejected') return `status ${symptom.status}`;
+  if (symptom.form === 'dead-letters') return `to ${symptom.loss.to}`;
+  if (symptom.form === 'caught') return identifyError(symptom.caught.counted);
+  if (symptom.form !== 'failed') return undefined;
+  const { failures } = symptom;
+  const via = failures.via === undefined ? 'calls not followed' : `via ${failures.via || 'no call'}`;
+  return `${classifyFailure(failures)} ${failures.code}, ${via}`;
 }
 
 function formatCalls({
@@ -143,27 +143,12 @@ function formatCalls({
 
 function formatSymptom(symptom: Symptom): string {
   switch (symptom.kind) {
-    case 'work': {
-      const { member, route, failures } = symptom;
-      const via = failures.via === undefined ? 'calls not followed' : `via ${failures.via || 'no call'}`;
-      return `${route || 'any route'} on ${member.nodeId}, ${countFailuresOrStreak(failures)} of ${countRouteRequests(symptom)} fail, ${classifyFailure(failures)} ${failures.code}, ${via}`;
-    }
+    case 'loss':
+      return formatLoss(symptom);
     case 'calls':
       return formatCalls(symptom);
-    case 'rise':
-    case 'rejected':
-    case 'unused':
-    case 'absent':
     case 'external':
-      return formatOutcome(symptom);
-    case 'caught': {
-      const { of, counted: error, tally } = symptom.caught;
-      return `${of} on ${symptom.member.nodeId}, ${tally.failed} of ${tally.count} meet ${error.code ?? (error.name || 'a logged line')} from ${error.via ?? error.source}`;
-    }
-    case 'dead-letters':
-      return `${symptom.loss.passedOn} of ${symptom.loss.count} records of ${symptom.loss.from} go to ${symptom.loss.to}`;
-    case 'dry':
-      return `${symptom.dry.good} of the usual ${Math.round(symptom.dry.expected)} records go to ${symptom.dry.topic}`;
+      return `calls to ${formatCount(symptom.calls.length, 'host')} fail or wait`;
     case 'dependency':
       return `fails for ${symptom.target?.failing.length ?? 0} of ${formatCount(symptom.target?.calls.length ?? 0, 'calling member')}`;
     case 'slow':

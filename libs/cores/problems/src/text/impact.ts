@@ -1,13 +1,13 @@
 /** Says in one sentence what users suffer, or that Muster sees no harm. */
-import { formatNames, formatSeconds, formatShare, plain } from '@muster/explain';
-import { ALL_ROUTES, formatWork, isDestination, USELESS_MS } from '@muster/reports';
+import { formatCount, formatNames, formatSeconds, formatShare, plain } from '@muster/explain';
+import { ALL_ROUTES, formatWork, isDestination, isHandler, USELESS_MS } from '@muster/reports';
 import { extractKeyName } from '../input/facts.js';
 import { findPresentShare, type Harm, type HarmKind } from '../severity/harm.js';
 import type { RatedIncident } from '../severity/severity.js';
 import { filterByKind, type Symptom } from '../symptoms/symptom.js';
 import { nameRollout } from '../verdict/suspects.js';
 import { formatAnswer, formatRejectedPart } from './of-losses.js';
-import { chooseWorkNoun } from './phrases.js';
+import { chooseWorkNoun, joinSentences } from './phrases.js';
 
 const formatUnobserved = (name: string, { isPartlySeen }: Harm): string =>
   `Unknown, because Muster sees ${isPartlySeen ? 'only a part' : 'none'} of the work of ${name}.`;
@@ -69,9 +69,9 @@ function formatRejected(name: string, { route }: Harm, symptoms: readonly Sympto
 function formatPassedOn(name: string, { route }: Harm, symptoms: readonly Symptom[]): string {
   const dead = filterByKind('dead-letters', symptoms).find(({ loss }) => loss.handler === route);
   if (dead === undefined) return `${name} passes records on to another topic, instead of processing them.`;
-  const { passedOn, count, from, to } = dead.loss;
+  const { latest, from, to } = dead.loss;
   const fate = dead.isRetried ? `take a detour through ${to}` : `end up in ${to}, unprocessed`;
-  return `${formatShare(passedOn / count)} of the records that ${name} reads from ${from} ${fate}.`;
+  return `${formatShare(latest.failed / latest.count)} of the records that ${name} reads from ${from} ${fate}.`;
 }
 
 /** A member that is near a limit still reports its requests, so only other trouble can hide failures. */
@@ -128,5 +128,13 @@ export function formatImpact(harm: Harm, symptoms: readonly Symptom[] = []): str
   const name = harm.key.startsWith('group/') ? `the group ${extractKeyName(harm.key)}` : extractKeyName(harm.key);
   const own = symptoms.filter(({ key }) => key === harm.key);
   const withShare = harm.kind === 'some-fail' ? formatFailingShare(name, harm, own) : undefined;
-  return plain(withShare ?? IMPACTS[harm.kind](name, harm, own));
+  return plain(joinSentences(withShare ?? IMPACTS[harm.kind](name, harm, own), formatClients(own)));
+}
+
+/** The clients of different routes may be the same ones, so the largest number stands for all. */
+function formatClients(symptoms: readonly Symptom[]): string {
+  const losses = filterByKind('loss', symptoms).filter(({ route }) => !isHandler(route));
+  const hurt = Math.max(0, ...losses.map(({ loss }) => loss.clients?.hurt ?? 0));
+  if (hurt === 0) return '';
+  return hurt === 1 ? 'One client is affected.' : `About ${formatCount(hurt, 'client')} are affected.`;
 }

@@ -8,6 +8,8 @@ import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
 import { truncate, REASON_LENGTH_MAX, TITLE_LENGTH_MAX } from '../input/limits.js';
 import { hasPartialCounts } from '../input/observation.js';
 import type { RatedIncident } from '../severity/severity.js';
+import type { LossSymptom } from '../symptoms/loss.js';
+import { filterByKind } from '../symptoms/symptom.js';
 import { COORDINATOR, type Service } from '../topology/topology.js';
 import { isOutageKind } from '../verdict/judge-incident.js';
 import type { AffectedParty, IncidentVerdict, Origins, SymptomSubject } from '../verdict/verdict.js';
@@ -18,7 +20,6 @@ import { formatIncidentImpact } from './impact.js';
 import { formatDeadLettersTitle } from './of-dead-letters.js';
 import { formatCaughtTitle, formatDryTitle } from './of-hidden.js';
 import { formatRejectionTitle, formatUnusedTitle } from './of-losses.js';
-import { formatRiseTitle } from './of-outcomes.js';
 import { formatRouteTitle } from './of-work.js';
 import { chooseVerb, formatSharedTrait, joinSentences, listNodeIds } from './phrases.js';
 import { wordCause } from './table.js';
@@ -82,23 +83,22 @@ function finishAdvice(described: readonly Words[]): string {
 }
 
 function formatOtherSubject(subject: Exclude<SymptomSubject, { kind: 'cause' }>, origins: Origins): string {
-  switch (subject.kind) {
-    case 'route':
-      return formatRouteTitle(subject.symptoms[0]?.service.name ?? '', subject.symptoms);
-    case 'rise':
-      return formatRiseTitle(subject.symptom);
-    case 'rejection':
-      return formatRejectionTitle(subject.symptom);
+  if (subject.kind === 'origins') return `It affects members ${formatNames([...origins.nodeIdsByOrigin.keys()])}`;
+  const [first] = subject.symptoms as [LossSymptom];
+  switch (first.form) {
+    case 'failed':
+      return formatRouteTitle(first.service.name, filterByKind('failed', subject.symptoms));
     case 'caught':
-      return formatCaughtTitle(subject.symptoms);
-    case 'unused':
-      return formatUnusedTitle(subject.symptom);
+      return formatCaughtTitle([first, ...filterByKind('caught', subject.symptoms.slice(1))]);
+    case 'rejected':
+      return formatRejectionTitle(first);
     case 'dead-letters':
-      return formatDeadLettersTitle(subject.symptom);
+      return formatDeadLettersTitle(first);
     case 'dry':
-      return formatDryTitle(subject.symptom);
-    case 'origins':
-      return `It affects members ${formatNames([...origins.nodeIdsByOrigin.keys()])}`;
+      return formatDryTitle(first);
+    case 'unused':
+    case 'absent':
+      return formatUnusedTitle(first);
   }
 }
 

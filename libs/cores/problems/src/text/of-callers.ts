@@ -21,7 +21,7 @@ import type { Wording, WordingContext, Words } from './words.js';
 
 /** Describes the routes of the blamed service that fail in this incident. */
 function formatFailingRoutes(key: string, { incident }: WordingContext): string {
-  const work = filterByKind('work', incident.symptoms).filter((symptom) => symptom.key === key && symptom.isMaterial);
+  const work = filterByKind('failed', incident.symptoms).filter((symptom) => symptom.key === key && symptom.isMaterial);
   return formatRoutes(groupByRoute(work));
 }
 

@@ -3,12 +3,12 @@ import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, form
 import { formatFailure, formatWork } from '@muster/reports';
 import type { Facts } from '../input/facts.js';
 import { isAnyBlindTo } from '../input/observation.js';
-import { type DeadLettersSymptom, filterByKind } from '../symptoms/symptom.js';
+import type { DeadLettersSymptom } from '../symptoms/loss.js';
+import { filterByKind } from '../symptoms/symptom.js';
 import { findRolloutAtOnset } from '../topology/rollouts.js';
 import { formatChangesAtOnset } from './at-onset.js';
 import { describeSenders, formatCountedError } from './of-hidden.js';
-import { formatUsualShare } from './of-outcomes.js';
-import { joinSentences } from './phrases.js';
+import { formatUsualShare, joinSentences } from './phrases.js';
 import { mentionRollout } from './rollouts.js';
 import type { Wording } from './words.js';
 
@@ -29,18 +29,19 @@ function formatReaders({ loss: { to }, readers, isRetried }: DeadLettersSymptom,
 export const wordDeadLetters: Wording<'dead-letters'> = ({ key, service, symptoms }, context) => {
   const { facts, incident } = context;
   const [leading, ...others] = symptoms as [DeadLettersSymptom, ...DeadLettersSymptom[]];
-  const { handler, from, to, counted: error, count, passedOn, countedMs, usualShare } = leading.loss;
-  const thrown = filterByKind('work', incident.symptoms).find((work) => work.key === key && work.route === handler);
+  const { handler, from, to, counted: error, latest, usualShare } = leading.loss;
+  const [count, passedOn] = [Math.round(latest.count), Math.round(latest.failed)];
+  const thrown = filterByKind('failed', incident.symptoms).find((work) => work.key === key && work.route === handler);
   const errorText = error ? formatCountedError(error) : thrown && formatFailure(thrown.failures);
   const place = error?.at ?? thrown?.failures.at;
   const counts = `${formatNumber(passedOn)} of ${formatCount(count, 'record')}`;
-  const usual = formatUsualShare({ usualShare: usualShare ?? 0, isFromStart: usualShare === undefined });
+  const usual = formatUsualShare(usualShare);
   const senders = describeSenders(from, service, context);
   const ofHandler = {
     title: formatDeadLettersTitle(leading),
     reason: plain(
       joinSentences(
-        `In the last ${formatSeconds(countedMs)}, ${formatWork(handler)} met an error in ${counts}, and sent them to ${to}: ${formatShare(passedOn / count)}, ${usual}.`,
+        `In the last ${formatSeconds(latest.ms)}, ${formatWork(handler)} met an error in ${counts}, and sent them to ${to}: ${formatShare(passedOn / count)}, ${usual}.`,
         errorText !== undefined && asSentence(`most frequent error: ${errorText}`),
         formatReaders(leading, facts),
         others.length > 0 && `The same happens to records of ${formatNames(others.map(({ loss }) => loss.from))}.`,

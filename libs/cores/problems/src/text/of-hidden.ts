@@ -3,8 +3,8 @@ import type { CountedError } from '@muster/contracts';
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
 import { FAILURES_MIN, findTopicOfInput, formatWork, isRequest, sumBy, WINDOW_MS } from '@muster/reports';
 import { type Facts, findEarliest, getFreshReport } from '../input/facts.js';
-import { losesWrites } from '../symptoms/of-hidden.js';
-import { type DrySymptom, filterByKind, listMembersWithSymptoms } from '../symptoms/symptom.js';
+import { losesWrites, type DrySymptom } from '../symptoms/loss.js';
+import { filterByKind, listMembersWithSymptoms } from '../symptoms/symptom.js';
 import { findRolloutAtOnset, listRecentRollouts } from '../topology/rollouts.js';
 import type { Service } from '../topology/topology.js';
 import { type ErrorGroup, groupByError } from '../verdict/of-hidden.js';
@@ -93,9 +93,7 @@ function adviseOnError([{ service, caught }]: ErrorGroup): string {
 
 export const wordCaught: Wording<'caught'> = ({ key, service, symptoms }, { facts, incident }) => {
   const [leading, ...others] = groupByError(symptoms) as [ErrorGroup, ...ErrorGroup[]];
-  const dryTopics = filterByKind('dry', incident.symptoms).flatMap((dry) =>
-    dry.key === key ? plain(dry.dry.topic) : [],
-  );
+  const dryTopics = filterByKind('dry', incident.symptoms).flatMap((dry) => (dry.key === key ? plain(dry.route) : []));
   const words = {
     title: formatCaughtTitle(leading),
     reason: joinSentences(
@@ -109,10 +107,10 @@ export const wordCaught: Wording<'caught'> = ({ key, service, symptoms }, { fact
   return mentionRollout(words, findRolloutAtOnset(service.name, listMembersWithSymptoms(symptoms), symptoms, facts));
 };
 
-export const formatDryTitle = ({ service, dry }: DrySymptom): string =>
-  plain(`${service.name} has stopped sending to the topic ${dry.topic}`);
+export const formatDryTitle = ({ service, route }: DrySymptom): string =>
+  plain(`${service.name} has stopped sending to the topic ${route}`);
 
-function formatInput({ dry: { input, taken } }: DrySymptom): string {
+function formatInput({ loss: { input, taken } }: DrySymptom): string {
   const topic = findTopicOfInput(input);
   if (topic !== undefined) return `read ${formatCount(taken, 'record')} from ${topic}`;
   if (input === '') return `handled ${formatCount(taken, 'request or message', 'requests and messages')}`;
@@ -148,7 +146,7 @@ export function describeSenders(
 export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
   const { facts } = context;
   const [leading, ...others] = symptoms as [DrySymptom, ...DrySymptom[]];
-  const { topic, input, good: sent, expected } = leading.dry;
+  const { topic, input, good: sent, lost } = leading.loss;
   const inputTopic = findTopicOfInput(input);
   const readers = listServices(topic, 'reads', context).map(({ name }) => name);
   const { releases, timeline } = describeSenders(inputTopic, service, context);
@@ -158,7 +156,7 @@ export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
   const ofStep = {
     title: formatDryTitle(leading),
     reason: plain(
-      `In the last ${time}, ${service.name} ${formatInput(leading)} without failing, and sent ${sentRecords} to ${topic}. It usually sends about ${formatNumber(Math.round(expected))} for that much.`,
+      `In the last ${time}, ${service.name} ${formatInput(leading)} without failing, and sent ${sentRecords} to ${topic}. It usually sends about ${formatNumber(sent + lost)} for that much.`,
     ),
     advice: plain(
       `Find out why ${service.name} skips its input: compare a recent ${example} with the fields and conditions that its code expects.`,
@@ -166,7 +164,7 @@ export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
   };
   const words = mentionRollout(ofStep, findRolloutAtOnset(service.name, service.expected, [leading], facts));
   const ofChain = joinSentences(
-    others.length > 0 && `It has also stopped sending to ${formatNames(others.map(({ dry }) => dry.topic))}.`,
+    others.length > 0 && `It has also stopped sending to ${formatNames(others.map(({ route }) => route))}.`,
     readers.length > 0 && `${formatNames(readers)} ${chooseVerb(readers.length, 'reads', 'read')} ${topic}.`,
     ...releases,
     formatChangesAtOnset(service, leading.sinceUnixMs, context),

@@ -1,8 +1,14 @@
 /** Words good work that is lost without a failure: work that is rejected instead, and work that no longer arrives. */
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
-import { formatWork, VANISHED } from '@muster/reports';
+import { formatWork, NEARLY_ALL } from '@muster/reports';
 import { isAnyBlindTo } from '../input/observation.js';
-import { type AbsentSymptom, ANY_ROUTE, type RejectedSymptom, type UnusedSymptom } from '../symptoms/symptom.js';
+import {
+  type AbsentSymptom,
+  ANY_ROUTE,
+  type LossSymptom,
+  type RejectedSymptom,
+  type UnusedSymptom,
+} from '../symptoms/loss.js';
 import { findRolloutAtOnset } from '../topology/rollouts.js';
 import { classifyRejection, findLeadingRejection, type RejectionFault } from '../verdict/of-work.js';
 import { formatChangesAtOnset } from './at-onset.js';
@@ -26,7 +32,7 @@ const ADVICE_BY_REJECTION: Readonly<Record<RejectionFault, (name: string) => str
 const adviseOnErrorReplies = (name: string): string =>
   `Check why ${name} answers with errors. Its callers may hide them behind a status of 200.`;
 
-const isNearlyAll = ({ rejection }: RejectedSymptom): boolean => rejection.share >= 1 - VANISHED.share;
+const isNearlyAll = ({ loss }: RejectedSymptom): boolean => loss.share >= NEARLY_ALL;
 
 /** A handler's error reply has no status of its own. */
 export const formatAnswer = ({ status, isOfMessages }: RejectedSymptom): string =>
@@ -34,16 +40,16 @@ export const formatAnswer = ({ status, isOfMessages }: RejectedSymptom): string 
 
 /** Gives the share that is lost as the subject of a sentence, such as `33% of requests`. */
 export const formatRejectedPart = (symptom: RejectedSymptom): string =>
-  `${formatShare(symptom.rejection.share)} of the ${symptom.isOfMessages ? 'messages' : 'requests'}`;
+  `${formatShare(symptom.loss.share)} of the ${symptom.isOfMessages ? 'messages' : 'requests'}`;
 
 /** The title has no figure, so that it stays the same while the loss lasts. */
 export function formatRejectionTitle(symptom: RejectedSymptom): string {
-  const { service, route, rejection, isOfMessages } = symptom;
+  const { service, route, loss, isOfMessages } = symptom;
   const work = isOfMessages ? 'messages' : 'requests';
   const returns = `returns ${formatAnswer(symptom)}`;
   if (route !== ANY_ROUTE)
     return `${service.name}: ${formatWork(route)} ${returns}${isNearlyAll(symptom) ? '' : ` for some ${work}`}`;
-  const part = rejection.good === 0 ? 'all' : rejection.share > 1 / 2 ? 'most' : 'some';
+  const part = loss.good === 0 ? 'all' : loss.share > 1 / 2 ? 'most' : 'some';
   return `${service.name} ${returns} for ${part} ${work}`;
 }
 
@@ -51,17 +57,18 @@ export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
   const { service, symptoms } = cause;
   const leading = findLeadingRejection(cause);
   const fault = classifyRejection(leading.status);
-  const { sinceMs, good, expected, rejected, isStray } = leading.rejection;
+  const { sinceMs, good, expected, lost, isStray, isReplaced } = leading.loss;
   const noun = leading.isOfMessages ? 'message' : 'request';
   const successes = good === 0 ? `no ${noun}` : `only ${formatCount(good, noun)}`;
+  const ofGoodWork = `${successes} succeeded, where about ${formatNumber(expected)} usually do. Instead, ${formatNumber(lost)} were ${fault === 'redirected' ? 'redirected' : 'rejected'}${isStray ? ' before they reached a route' : ''}`;
+  const ofClients = `${formatCount(lost, noun)} more than usual were rejected, while ${formatNumber(good)} succeeded`;
   const advice = leading.isOfMessages ? adviseOnErrorReplies : ADVICE_BY_REJECTION[fault];
   const otherRoutes = symptoms.filter((symptom) => symptom !== leading).map(({ route }) => plain(route));
-  const error = leading.error ?? symptoms.find((symptom) => symptom.error)?.error;
+  const error = leading.counted ?? symptoms.find((symptom) => symptom.counted)?.counted;
   const words = {
     title: formatRejectionTitle(leading),
     reason: joinSentences(
-      `In the last ${formatSeconds(sinceMs)}, ${successes} succeeded, where about ${formatNumber(expected)} usually do.`,
-      `Instead, ${formatNumber(rejected)} were ${fault === 'redirected' ? 'redirected' : 'rejected'}${isStray ? ' before they reached a route' : ''}.`,
+      `In the last ${formatSeconds(sinceMs)}, ${isReplaced && expected > good ? ofGoodWork : ofClients}.`,
       error && asSentence(`error: ${formatCountedError(error)}`),
       otherRoutes.length > 0 &&
         `This ${leading.route === ANY_ROUTE ? 'includes' : 'also holds for'} ${formatNames(otherRoutes)}.`,
@@ -74,14 +81,14 @@ export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
 
 /** The title mentions no rollout, because it may name several services. */
 export const wordAbsence: Wording<'absent'> = ({ service, symptoms, isUnknown: mayHang = false }, { facts }) => {
-  const { absence, sinceUnixMs } = symptoms[0] as AbsentSymptom;
-  const { sinceMs, good: count, expected } = absence;
+  const { loss, sinceUnixMs } = symptoms[0] as AbsentSymptom;
+  const { sinceMs, good: count, lost } = loss;
   const received = count === 0 ? 'no request' : `only ${formatCount(count, 'request')}`;
   const names = formatNames(symptoms.map((symptom) => symptom.service.name));
   const words = {
     title: mayHang ? `Requests to ${names} hang, or have stopped arriving` : `Requests have stopped reaching ${names}`,
     reason: joinSentences(
-      `In the last ${formatSeconds(sinceMs)}, ${service.name} ${mayHang ? 'finished' : 'got'} ${received}, where it usually gets at least ${formatNumber(expected)}. Its members are running, and health probes are not counted.`,
+      `In the last ${formatSeconds(sinceMs)}, ${service.name} ${mayHang ? 'finished' : 'got'} ${received}, where it usually gets at least ${formatNumber(count + lost)}. Its members are running, and health probes are not counted.`,
       mayHang && formatUnseenHang(service.name),
       formatChangesAtOnset(service, sinceUnixMs, { facts }),
     ),
@@ -97,7 +104,7 @@ export const wordAbsence: Wording<'absent'> = ({ service, symptoms, isUnknown: m
   };
 };
 
-export const formatUnusedTitle = ({ service, route }: UnusedSymptom): string =>
+export const formatUnusedTitle = ({ service, route }: LossSymptom): string =>
   `${service.name}: ${formatWork(route)} no longer gets ${chooseWorkNoun(route)}s`;
 
 export const wordUnused: Wording<'unused'> = ({ service, symptoms }, { facts }) => {
@@ -111,9 +118,9 @@ export const wordUnused: Wording<'unused'> = ({ service, symptoms }, { facts }) 
       ? `${service.name}: ${formatWork(route)} hangs, or no longer gets ${noun}s`
       : formatUnusedTitle(leading),
     reason: joinSentences(
-      `In the last ${formatSeconds(loss.sinceMs)}, it ${mayHang ? 'finished' : 'got'} ${received}, where it usually gets about ${formatNumber(Math.round(loss.expected))}.`,
+      `In the last ${formatSeconds(loss.sinceMs)}, it ${mayHang ? 'finished' : 'got'} ${received}, where it usually gets about ${formatNumber(loss.good + loss.lost)}.`,
       mayHang && formatUnseenHang(service.name),
-      `The rest of ${service.name} is still in use, and nothing there has taken its place.`,
+      `The rest of ${service.name} is still in use, and Muster sees no other route take its place.`,
       others.length > 0 && `This also holds for ${formatNames(others.map((other) => plain(other.route)))}.`,
       formatChangesAtOnset(service, leading.sinceUnixMs, { facts }),
     ),

@@ -24,13 +24,21 @@ import type { Blame, CauseOf } from '../links/cause.js';
 import { groupByRoute } from '../links/own-work.js';
 import { classifyClientFault } from '../symptoms/of-calls.js';
 import { countRouteRequests, countRouteFailures } from '../symptoms/of-work.js';
-import { ANY_ROUTE, listMembersWithSymptoms, filterByKind, type WorkSymptom } from '../symptoms/symptom.js';
-import { findSharedRollout, findSuspectedRollout } from '../topology/rollouts.js';
+import { ANY_ROUTE, type WorkSymptom } from '../symptoms/loss.js';
+import { listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
+import { findRolloutBeforeLoss, findSharedRollout, findSuspectedRollout } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { isBlamedRoute, listFailingClients } from '../verdict/of-work.js';
 import { formatBusiestCode, formatCommonestOperation, formatConnectionHolder, wordStall } from './operations.js';
 import { wordMissingReplyPartition } from './of-partitions.js';
-import { attributeSentence, chooseWorkNoun, formatMembersTitle, joinSentences, listNodeIds } from './phrases.js';
+import {
+  attributeSentence,
+  chooseWorkNoun,
+  formatMembersTitle,
+  formatUsualShare,
+  joinSentences,
+  listNodeIds,
+} from './phrases.js';
 import { adviseOnRelease, formatOnRelease, mentionRollout } from './rollouts.js';
 import { adviseOnHang, findAdviceFor } from './runtimes.js';
 import { formatHotFunction } from './strain.js';
@@ -87,10 +95,16 @@ const hasError = (failure: Failures | undefined): boolean => (failure?.error ?? 
 const isBlocked = (symptoms: RouteSymptoms): boolean =>
   symptoms[0]?.isStuck === true && ['hung', 'unsubscribed'].includes(findCommonestFailure(symptoms)?.code ?? '');
 
+const findGradualLoss = ([first, ...others]: RouteSymptoms): WorkSymptom['sinceOnset'] =>
+  first?.isGradual && others.length === 0 ? first.sinceOnset : undefined;
+
 /** Returns a title such as `shop: GET /checkout returns 500`. */
 export function formatRouteTitle(who: string, symptoms: RouteSymptoms): string {
   const route = symptoms[0]?.route;
   if (!route) return `${who} is failing requests`;
+  const gradual = findGradualLoss(symptoms);
+  if (gradual)
+    return `${who}: ${formatWork(route)} is failing ${gradual.usualShare === undefined ? 'often' : 'more often than usual'}`;
   const outcome = isBlocked(symptoms) ? 'is blocked' : formatOutcome(route, findCommonestFailure(symptoms));
   return `${who}: ${formatWork(route)} ${outcome}`;
 }
@@ -126,6 +140,15 @@ function formatRoute(symptoms: RouteSymptoms): string {
   if (first === undefined || failure === undefined) return '';
   const { route } = first;
   if (route === ANY_ROUTE) return formatUnnamedRoutes(first, symptoms, failure);
+  const { latest, usualShare } = findGradualLoss(symptoms) ?? {};
+  if (latest !== undefined) {
+    const counts = `${formatNumber(Math.round(latest.failed))} of ${formatCount(Math.round(latest.count), chooseWorkNoun(route))}`;
+    const shares = `${formatShare(computeTallyShare(latest))}, ${formatUsualShare(usualShare)}`;
+    return joinSentences(
+      `In ${first.service.name}, ${plain(formatWork(route))} failed ${counts} in ${formatSeconds(latest.ms)}: ${shares}.`,
+      asSentence(`most frequent error: ${formatFailure(failure)}`),
+    );
+  }
   const state = isBlocked(symptoms) ? 'is blocked' : formatFailureCount(first, symptoms);
   const where = formatNames(listNodeIds(listMembersWithSymptoms(symptoms)));
   return joinSentences(
@@ -205,9 +228,10 @@ function formatWorkTitle({ service, routes, blame }: CauseOf<'work'>, facts: Fac
   if (failure === undefined)
     return formatMembersTitle(service, members, ['is failing requests', 'are failing requests']);
   const isOneOfSeveral = members.length === 1 && service.expected.length > 1;
-  const namesMember = isOneOfSeveral && !isAloneByChance(worstRoute, facts);
+  const namesMember = isOneOfSeveral && !findGradualLoss(worstRoute) && !isAloneByChance(worstRoute, facts);
   const title = formatRouteTitle(namesMember ? formatNames(listNodeIds(members)) : service.name, worstRoute);
-  const label = blame === 'class' ? LABELS_BY_CLASS[classifyFailure(failure)] : undefined;
+  const label =
+    blame === 'class' && !findGradualLoss(worstRoute) ? LABELS_BY_CLASS[classifyFailure(failure)] : undefined;
   return label === undefined ? title : `${title} (${label})`;
 }
 
@@ -218,7 +242,10 @@ export const wordWork: Wording<'work'> = (cause, context) => {
   const failure = findRouteFailure(worstRoute);
   // A failure whose class names an exhausted resource may come long after the release that leaks it.
   const datedRoutes = blame === 'class' && failure?.class !== 'schema' ? [] : worstRoute;
-  const rollout = findSuspectedRollout(service.name, members, datedRoutes, context.facts);
+  const gradual = findGradualLoss(worstRoute);
+  const rollout = gradual
+    ? findRolloutBeforeLoss(service, gradual, context.facts)
+    : findSuspectedRollout(service.name, members, datedRoutes, context.facts);
   const hasNothingToPointTo = blame === 'unknown' && rollout === undefined && !hasError(failure) && !failure?.via;
   const unseen = isAnyBlindTo(members, ['calls', 'unfinished', 'caught-errors'], context.facts)
     ? `cannot see all errors and calls of ${service.name}`
@@ -241,7 +268,7 @@ export const wordVersion: Wording<'version'> = (cause, { facts }) => {
   const { route, own: onNew, previous: onOld } = rollout.blame;
   const reportedRoutes = members.flatMap((member) => getFreshReport(member, facts)?.routes ?? []);
   const failure = findCommonestFailure(reportedRoutes.filter((report) => isBlamedRoute(cause, report)));
-  const otherRoutes = groupByRoute(filterByKind('work', symptoms)).filter(
+  const otherRoutes = groupByRoute(filterByKind('failed', symptoms)).filter(
     (other) => findCommonestFailure(other)?.at !== failure?.at,
   );
   const newFigures = `${formatNumber(onNew.failed)} of ${formatCount(onNew.count, 'request')} failed${route === ALL_ROUTES ? '' : ' there'} on its ${formatCount(members.length, 'member')}`;

@@ -1,5 +1,5 @@
 /** Builds the phrases that the texts of several causes share. */
-import { asSentence, formatCount, formatMs, formatNumber, plain, rewordStored } from '@muster/explain';
+import { asSentence, formatCount, formatMs, formatNumber, plain, rewordStored, formatShare } from '@muster/explain';
 import { isHandler, isJob, isOtherRelease } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import { type Trait, TRAITS } from '../topology/members.js';
@@ -66,4 +66,11 @@ export function formatSharedTrait(failing: readonly Watched[], members: readonly
     return `${failingIds.size === 1 ? 'It has' : 'They share'} ${nameTrait(trait, value)}, unlike ${rest}.`;
   }
   return '';
+}
+
+/** The share is undefined if nothing has been learned. */
+export function formatUsualShare(share: number | undefined): string {
+  if (share === undefined) return 'as since it was first seen';
+  if (share === 0) return 'usually none';
+  return `usually ${share < 0.01 ? 'under 1%' : formatShare(share)}`;
 }

@@ -10,7 +10,7 @@ import {
   PERIOD,
   RECENT_DEPLOYMENT_MS,
   type ReportsView,
-  type Rise,
+  type Loss,
   type Rollout,
   identifyTrack,
   SINCE_START_MS,
@@ -80,22 +80,14 @@ export function findRolloutAtOnset(
   return youngestMs - troubleMs <= SINCE_START_MS ? rollout : undefined;
 }
 
-/**
- * Returns the rollout at the onset of a rise of failures, unless the failures were there before it. A rise is measured
- * in periods, so it may seem to begin up to one period early.
- */
-export function findRolloutBeforeRise(
-  { service, rise }: { readonly service: Service; readonly rise: Rise },
+/** Returns the rollout at the onset of a loss, unless that loss was there before. Its onset is an estimate. */
+export function findRolloutBeforeLoss(
+  { name, expected }: Service,
+  { sinceMs }: Loss,
   facts: Facts,
 ): Rollout | undefined {
-  const rollout = findRolloutAtOnset(
-    service.name,
-    service.expected,
-    [{ sinceUnixMs: facts.nowUnixMs - rise.lastedMs }],
-    facts,
-  );
-  const earlierMs = rise.lastedMs - (rollout?.agoMs ?? 0);
-  return earlierMs <= PERIOD.ms + AT_ONSET.afterMs ? rollout : undefined;
+  const rollout = findRolloutAtOnset(name, expected, [{ sinceUnixMs: facts.nowUnixMs - sinceMs }], facts);
+  return sinceMs - (rollout?.agoMs ?? 0) <= PERIOD.ms + AT_ONSET.afterMs ? rollout : undefined;
 }
 
 /** Describes a release, the release that ran before it, and which of them came first. */

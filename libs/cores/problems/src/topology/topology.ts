@@ -194,13 +194,13 @@ export class Topology {
   private countUsualCalls(): Map<string, Map<string, number>> {
     const countsByCallee = new Map<string, Map<string, number>>();
     for (const [caller, { series }] of this.facts.reports?.baselines ?? [])
-      for (const { name, outcomes } of series.values()) {
+      for (const { name, ledger } of series.values()) {
         const { url } = this.identities.identify(name, this.servicesByName.get(caller)?.all[0]);
         const callee = this.identities.findServiceNamedBy(url);
         if (!callee || callee === caller) continue;
         const counts = countsByCallee.get(callee) ?? new Map<string, number>();
         const callerKey = buildServiceKey(caller);
-        counts.set(callerKey, (counts.get(callerKey) ?? 0) + outcomes.failures.state.usual.count);
+        counts.set(callerKey, (counts.get(callerKey) ?? 0) + ledger.failures.usual.count);
         countsByCallee.set(callee, counts);
       }
     return countsByCallee;

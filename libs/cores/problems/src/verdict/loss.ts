@@ -27,12 +27,10 @@ function identifySeriesAndError(symptom: Symptom, incidentKey: string): (string 
   // The called address is left out if the incident lies elsewhere. The incident's key then names the server, and the id
   // stays the same when that server is called by another name.
   const pickServer = ({ via }: Pick<Failures, 'via'>): string | undefined => (symptom.key === incidentKey ? via : '');
-  if (symptom.kind === 'work' || symptom.kind === 'rise')
-    return [symptom.route, identifyBug(symptom.failures), pickServer(symptom.failures)];
-  if (symptom.kind === 'rejected') return [symptom.route, String(symptom.status)];
-  if (symptom.kind === 'dead-letters')
-    return [symptom.loss.handler, symptom.loss.counted && identifyError(symptom.loss.counted)];
-  if (symptom.kind !== 'caught') return undefined;
-  const { of, counted } = symptom.caught;
-  return [of, identifyError(counted), pickServer(counted)];
+  if (symptom.form === 'failed') return [symptom.route, identifyBug(symptom.failures), pickServer(symptom.failures)];
+  if (symptom.form === 'rejected') return [symptom.route, String(symptom.status)];
+  if (symptom.form === 'dead-letters')
+    return [symptom.route, symptom.loss.counted && identifyError(symptom.loss.counted)];
+  if (symptom.form !== 'caught') return undefined;
+  return [symptom.route, identifyError(symptom.caught.counted), pickServer(symptom.caught.counted)];
 }

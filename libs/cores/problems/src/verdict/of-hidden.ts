@@ -1,8 +1,8 @@
 /** Judges errors that a service catches or logs. */
 import { identifyError, rankError, sumBy } from '@muster/reports';
 import type { CauseOf } from '../links/cause.js';
-import { losesWrites } from '../symptoms/of-hidden.js';
-import { type CaughtSymptom, listMembersWithSymptoms } from '../symptoms/symptom.js';
+import { losesWrites, type CaughtSymptom } from '../symptoms/loss.js';
+import { listMembersWithSymptoms } from '../symptoms/symptom.js';
 import type { Judge } from './verdict.js';
 
 /** Holds the symptoms of one kind of error, on all routes and members. */

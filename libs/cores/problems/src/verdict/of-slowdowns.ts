@@ -4,7 +4,8 @@ import { extractKeyName, listServiceNames } from '../input/facts.js';
 import type { Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';
 import type { SlowCause } from '../links/cause.js';
-import { filterByKind, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
+import type { WorkSymptom } from '../symptoms/loss.js';
+import { filterByKind, type Symptom } from '../symptoms/symptom.js';
 import { blameConnection, blameNobody, blamePlace, blameServer, blameService, blameVersion } from './suspects.js';
 import type { Culprit, Judge, JudgingContext, Suspect } from './verdict.js';
 
@@ -40,7 +41,7 @@ export const listSlowCallers = ({ breakdown, others }: SlowCause): string[] => [
  */
 export function listFailingWork({ key }: SlowCause, { causes, symptoms }: JudgingContext['incident']): WorkSymptom[] {
   const isOfSlowService = (symptom: Symptom): boolean => symptom.key === key && symptom.isMaterial;
-  return causes.length === 1 ? filterByKind('work', symptoms).filter(isOfSlowService) : [];
+  return causes.length === 1 ? filterByKind('failed', symptoms).filter(isOfSlowService) : [];
 }
 
 function findSuspect(cause: SlowCause): Suspect {

@@ -5,7 +5,8 @@ import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
 import { type Fault, isFault } from '../input/fault.js';
 import type { CauseOf } from '../links/cause.js';
 import { classifyClientFault } from '../symptoms/of-calls.js';
-import { ANY_ROUTE, type ClientSymptom, listMembersWithSymptoms, type RejectedSymptom } from '../symptoms/symptom.js';
+import { ANY_ROUTE, type RejectedSymptom } from '../symptoms/loss.js';
+import { type ClientSymptom, listMembersWithSymptoms } from '../symptoms/symptom.js';
 import { blameEntry, blameExternalHosts, blameServer, blameVersion } from './suspects.js';
 import type { Judge } from './verdict.js';
 
@@ -27,7 +28,7 @@ export const judgeWork: Judge<'work'> = (cause) => ({
   kind: 'failing',
   fault: findWorkFault(cause),
   faultyService: cause.service,
-  members: listMembersWithSymptoms(cause.routes.flat()),
+  members: listMembersWithSymptoms(cause.routes.flat().filter(({ isGradual }) => !isGradual)),
 });
 
 /** Returns true if the rollout is blamed for the failures of this route. */
@@ -71,21 +72,13 @@ export const judgeClient: Judge<'client'> = (cause) => {
   };
 };
 
-export const judgeRise: Judge<'rise'> = ({ key, symptoms, target }, { topology }) => {
-  if (target?.service === null)
-    return {
-      kind: 'failing',
-      fault: undefined,
-      suspect: blameServer({ scheme: target.scheme, place: extractKeyName(key) }),
-    };
-  if (target !== undefined)
-    return { kind: 'failing', fault: undefined, faultyService: topology.getService(target.service) };
-  const { failures, service } = symptoms.find((symptom) => symptom.key === key) as (typeof symptoms)[number];
-  // The fault must match the one that `judgeWork` would name. When only a small share of requests fails, the cause
-  // alternates between the kinds `rise` and `work`.
-  const isOwnError = failures.class !== undefined && !failures.via;
-  return { kind: 'failing', fault: isOwnError ? toFault(failures) : undefined, faultyService: service };
-};
+export const judgeRise: Judge<'rise'> = ({ key, target }, { topology }) => ({
+  kind: 'failing',
+  fault: undefined,
+  ...(target.service === null
+    ? { suspect: blameServer({ scheme: target.scheme, place: extractKeyName(key) }) }
+    : { faultyService: topology.getService(target.service) }),
+});
 
 /**
  * Returns the symptom that says that the whole service rejects requests, or else the first symptom of a single route.

@@ -15,7 +15,8 @@ import { type CauseKind, getTraits, type KindsFromEvidence } from '../links/trai
 import type { RatedIncident } from '../severity/severity.js';
 import { classifyClientFault } from '../symptoms/of-calls.js';
 import { countRouteFailures } from '../symptoms/of-work.js';
-import { ANY_ROUTE, filterByKind, type RiseSymptom, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
+import { ANY_ROUTE, type LossSymptom, type WorkSymptom } from '../symptoms/loss.js';
+import { filterByKind } from '../symptoms/symptom.js';
 import { groupByError } from './of-hidden.js';
 import type { ListedSymptom, Origins, SymptomSubject } from './verdict.js';
 
@@ -23,10 +24,6 @@ import type { ListedSymptom, Origins, SymptomSubject } from './verdict.js';
 interface Listing {
   /** Holds the symptoms that this incident's open problem already lists. */
   readonly listedBefore: readonly Omit<ProblemSymptom, 'title'>[];
-  /** Holds the rises of failures in this incident that are serious enough for a problem. */
-  readonly rises: readonly RiseSymptom[];
-  /** Holds those of the `rises` that lead to a cause only through other symptoms. */
-  readonly linkedRises: readonly RiseSymptom[];
   /** If true, at least half of the requests of the incident's own service fail. */
   readonly isMostFailing: boolean;
 }
@@ -36,19 +33,15 @@ type ListRule<Kind extends CauseKind> = (cause: CauseOf<Kind>, listing: Listing)
 const LIST_RULES: { readonly [Kind in KindsFromEvidence<'listedAs'>]: ListRule<Kind> } = {
   work: listRoutes,
   version: listRoutes,
-  rise: listRise,
+  rise: (cause) => (cause.isUnknown ? [] : [buildSymptom('server', { kind: 'cause', cause })]),
   rejected: listRejections,
   caught: (cause) =>
     groupByError(cause.symptoms).map((symptoms) =>
-      buildSymptom(identifyError(symptoms[0].caught.counted), { kind: 'caught', symptoms }),
+      buildSymptom(identifyError(symptoms[0].caught.counted), { kind: 'loss', symptoms }),
     ),
-  dry: (cause) => cause.symptoms.map((symptom) => buildSymptom(`dry,${symptom.dry.topic}`, { kind: 'dry', symptom })),
-  'dead-letters': (cause) =>
-    cause.symptoms.map((symptom) =>
-      buildSymptom(`dead-letters,${symptom.loss.from}`, { kind: 'dead-letters', symptom }),
-    ),
-  unused: (cause) =>
-    cause.symptoms.map((symptom) => buildSymptom(`unused,${symptom.route}`, { kind: 'unused', symptom })),
+  dry: listSeries,
+  'dead-letters': listSeries,
+  unused: listSeries,
   client: (cause) =>
     cause.symptoms.map((client) => buildSymptom(classifyClientFault(client), { kind: 'cause', cause })),
 };
@@ -60,12 +53,8 @@ export const joinBugAndRoute = (bugId: string, routeId: string): string => `${bu
 export const extractBugId = (symptomId: string): string => symptomId.split('-')[0] ?? '';
 
 export function listSymptoms(incident: RatedIncident, origins: Origins, past: Past): ListedSymptom[] {
-  const rises = filterByKind('rise', incident.symptoms).filter(({ isMaterial }) => isMaterial);
-  const directSymptoms = new Set(incident.causes.flatMap(({ symptoms }): readonly Symptom[] => symptoms));
   const listing = {
     listedBefore: past.findProblem(incident.key)?.symptoms ?? [],
-    rises,
-    linkedRises: rises.filter((rise) => !directSymptoms.has(rise)),
     isMostFailing: (incident.ratings.get(incident.key)?.harm.failedShare ?? 0) >= 1 / 2,
   };
   const symptoms = incident.causes.flatMap((cause) => listCause(cause, listing));
@@ -86,13 +75,12 @@ function listCause(cause: Cause, listing: Listing): ListedSymptom[] {
   return [buildSymptom(listedAs === 'kind' ? cause.kind : listedAs, { kind: 'cause', cause })];
 }
 
-function listRise(cause: CauseOf<'rise'>): ListedSymptom[] {
-  const [first] = cause.symptoms;
-  if (cause.isUnknown) return [];
-  if (cause.target) return [buildSymptom('server', { kind: 'cause', cause })];
-  if (first === undefined) return [];
-  const identity = identifyFailures([first], cause.symptoms.length > 1);
-  return [{ ...identity, routeIds: listRouteIds(cause.symptoms), subject: { kind: 'rise', symptom: first } }];
+/** A handler with dead letters is known by its topic, so that a release may rename the handler. */
+function listSeries({ symptoms }: { readonly symptoms: readonly LossSymptom[] }): ListedSymptom[] {
+  return symptoms.map((symptom) => {
+    const series = symptom.form === 'dead-letters' ? symptom.loss.from : symptom.route;
+    return buildSymptom([symptom.form, series].join(), { kind: 'loss', symptoms: [symptom] });
+  });
 }
 
 /**
@@ -103,10 +91,7 @@ function listRejections(cause: CauseOf<'rejected'>, { listedBefore }: Listing): 
   const ofService = buildSymptom(cause.kind, { kind: 'cause', cause });
   const isWholeService =
     cause.symptoms.some(({ route }) => route === ANY_ROUTE) || listedBefore.some(({ id }) => id === ofService.id);
-  if (isWholeService) return [ofService];
-  return cause.symptoms.map((symptom) =>
-    buildSymptom([cause.kind, symptom.route].join(), { kind: 'rejection', symptom }),
-  );
+  return isWholeService ? [ofService] : listSeries(cause);
 }
 
 function listRoutes(cause: CauseOf<'work' | 'version'>, listing: Listing): ListedSymptom[] {
@@ -115,33 +100,33 @@ function listRoutes(cause: CauseOf<'work' | 'version'>, listing: Listing): Liste
     cause.kind === 'work'
       ? rank === 0 || routeSymptoms.some((work) => isEstablished(work, listing))
       : routeSymptoms.some((work) => isEstablished(work, listing) && isDefect(work.failures));
-  const routes = groupByRoute(filterByKind('work', cause.symptoms).filter(isCurrent)).filter(isWorthListing);
-  // A route may fail so rarely that only its rise over minutes shows the defect, and the last seconds do not.
-  const isOnlyInRise = ({ key, route, failures }: RiseSymptom): boolean =>
-    key === cause.key && isDefect(failures) && routes.every(([work]) => work?.route !== route);
-  const ofRises = listing.linkedRises.filter(isOnlyInRise).map((rise): ListedSymptom => ({
-    ...identifyFailures([rise], listing.isMostFailing),
-    routeIds: listRouteIds([rise]),
-    subject: { kind: 'rise', symptom: rise },
-  }));
-  return [...routes.flatMap((routeSymptoms) => listRoute(routeSymptoms, listing)), ...ofRises];
+  const routes = groupByRoute(filterByKind('failed', cause.symptoms).filter(isCurrent)).filter(isWorthListing);
+  // Small shares on many routes are one loss of their service, whose quiet routes would each be news minutes later.
+  const gradual = routes.filter((symptoms) => symptoms.every(({ isGradual }) => isGradual));
+  const [leading, ...further] = gradual.map((symptoms) => listRoute(symptoms, listing)[0] as ListedSymptom);
+  const routeIds = [leading, ...further].flatMap((listed) => listed?.routeIds ?? []);
+  const others = routes
+    .filter((symptoms) => !gradual.includes(symptoms))
+    .flatMap((symptoms) => listRoute(symptoms, listing));
+  return leading === undefined ? others : [...others, { ...leading, routeIds }];
 }
 
 /** Returns the symptom to list for one failing route, if any. `symptoms` holds the route's symptoms on all members. */
 function listRoute(symptoms: readonly WorkSymptom[], listing: Listing): ListedSymptom[] {
-  const rise = findRise(symptoms[0] as WorkSymptom, listing);
+  const { route, sinceOnset, isGradual } = symptoms[0] as WorkSymptom;
   const isInDoubt = isErrorInDoubt(symptoms);
-  // If the last seconds hold few failures or disagree on the error, the error is taken from the route's rise in
-  // failures over minutes. A few failures may show any error by chance.
-  const usesRise = rise !== undefined && (isInDoubt || !symptoms.some((work) => work.isEstablished));
+  // If the last seconds hold few failures or disagree on the error, the error is taken from all failures since
+  // the onset. A few failures may show any error by chance.
+  const usesLedger =
+    isGradual || (sinceOnset?.isLasting && (isInDoubt || !symptoms.some((work) => work.isEstablished)));
   const mayBeChance = isInDoubt || symptoms.every(({ isLeftOver }) => isLeftOver);
-  if (!usesRise && mayBeChance && listing.listedBefore.length > 0) return [];
-  const identity = identifyFailures(usesRise ? [rise] : symptoms, listing.isMostFailing);
-  return [{ ...identity, routeIds: listRouteIds(symptoms), subject: { kind: 'route', symptoms } }];
+  if (!usesLedger && mayBeChance && listing.listedBefore.length > 0) return [];
+  const identity = identifyFailures(
+    usesLedger && sinceOnset ? [{ route, failures: sinceOnset.failures }] : symptoms,
+    listing.isMostFailing,
+  );
+  return [{ ...identity, routeIds: listRouteIds(symptoms), subject: { kind: 'loss', symptoms } }];
 }
-
-const findRise = ({ key, route }: WorkSymptom, { rises }: Listing): RiseSymptom | undefined =>
-  rises.find((rise) => rise.key === key && rise.route === route);
 
 /**
  * Returns true if the route fails enough to be listed. A route that is listed already needs less evidence, so that it
@@ -150,7 +135,7 @@ const findRise = ({ key, route }: WorkSymptom, { rises }: Listing): RiseSymptom 
 function isEstablished(work: WorkSymptom, listing: Listing): boolean {
   const routeId = hashId(work.route);
   const staysListed = work.isMaterial && listing.listedBefore.some(({ routeIds }) => routeIds?.includes(routeId));
-  return work.isEstablished || staysListed || findRise(work, listing) !== undefined;
+  return work.isEstablished || staysListed || (work.isMaterial && work.sinceOnset?.isLasting === true);
 }
 
 /**

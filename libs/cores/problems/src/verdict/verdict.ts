@@ -12,17 +12,8 @@ import type { Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';
 import type { Cause, CauseOf } from '../links/cause.js';
 import type { CauseKind } from '../links/traits.js';
-import type {
-  CallsSymptom,
-  CaughtSymptom,
-  DeadLettersSymptom,
-  DrySymptom,
-  RejectedSymptom,
-  RiseSymptom,
-  Symptom,
-  UnusedSymptom,
-  WorkSymptom,
-} from '../symptoms/symptom.js';
+import type { LossSymptom } from '../symptoms/loss.js';
+import type { CallsSymptom, Symptom } from '../symptoms/symptom.js';
 import type { Context, Service } from '../topology/topology.js';
 
 /**
@@ -87,13 +78,7 @@ export interface JudgingContext extends Context {
 /** Says what a listed symptom is about, so that `text/` can give it a title. */
 export type SymptomSubject =
   | { readonly kind: 'cause'; readonly cause: Cause }
-  | { readonly kind: 'route'; readonly symptoms: readonly WorkSymptom[] }
-  | { readonly kind: 'rise'; readonly symptom: RiseSymptom }
-  | { readonly kind: 'rejection'; readonly symptom: RejectedSymptom }
-  | { readonly kind: 'caught'; readonly symptoms: readonly [CaughtSymptom, ...CaughtSymptom[]] }
-  | { readonly kind: 'unused'; readonly symptom: UnusedSymptom }
-  | { readonly kind: 'dead-letters'; readonly symptom: DeadLettersSymptom }
-  | { readonly kind: 'dry'; readonly symptom: DrySymptom }
+  | { readonly kind: 'loss'; readonly symptoms: readonly LossSymptom[] }
   | { readonly kind: 'origins' };
 
 export interface ListedSymptom extends Omit<ProblemSymptom, 'title'> {

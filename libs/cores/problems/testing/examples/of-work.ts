@@ -112,6 +112,23 @@ export const OF_WORK: readonly Example[] = [
   inShop('version', 'A new release fails 2% of the requests of a route.', rollOutRareBug, 0),
   {
     kind: 'rise',
+    situation: 'A database answers one query in twenty with an error.',
+    play: answer(
+      { 'GET /articles': { 200: 5 }, 'postgres://db:5432': { 200: 5 } },
+      {
+        'GET /articles': {
+          200: 4.75,
+          500: 0.25,
+          failure: { error: 'error: deadlock detected', via: 'postgres://db:5432' },
+        },
+        'postgres://db:5432': { 200: 4.75, 500: 0.25, failure: { code: '40P01' } },
+      },
+      600,
+      360,
+    ),
+  },
+  {
+    kind: 'work',
     situation: 'A route that hardly ever failed now fails for some inputs.',
     play: answer(
       { 'GET /articles': { 200: 5 } },

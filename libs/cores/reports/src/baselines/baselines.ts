@@ -10,8 +10,8 @@ import type { StoredErrorSeries } from '../caught-errors/error-series.js';
 import type { StoredFlows } from '../flows/service-flows.js';
 import type { StoredJob } from '../jobs/job.js';
 import type { ServicePrograms, StoredPrograms } from '../jobs/service-programs.js';
-import { type Ended, Outcomes, type StoredOutcomes } from '../outcomes/outcomes.js';
-import { OTHER_TARGETS, ServiceOutcomes, type StoredServiceOutcomes } from '../outcomes/service-outcomes.js';
+import { type Ended, Ledger, type StoredLedger } from '../ledger/ledger.js';
+import { OTHER_TARGETS, ServiceLedger, type StoredServiceLedger } from '../ledger/service-ledger.js';
 import { CLEAR_SHARE, HISTOGRAM_ROUND_MS, LOAD_SAMPLE, REPORT_FRESH_MS } from '../policy.js';
 import { computeAgeMs } from '../starts.js';
 import { Series } from './series.js';
@@ -39,10 +39,10 @@ export interface StoredBaselines {
     readonly name: string;
     readonly idleMs: number;
     readonly usual: Totals;
-    readonly outcomes?: StoredOutcomes | undefined;
+    readonly outcomes?: StoredLedger | undefined;
   }[];
   /** This field is optional, because releases up to 1.2 neither write nor read outcomes. */
-  readonly outcomes?: StoredServiceOutcomes | undefined;
+  readonly outcomes?: StoredServiceLedger | undefined;
   /** The following fields are optional, because releases up to 1.3 neither write nor read them. */
   readonly errors?: readonly StoredErrorSeries[] | undefined;
   readonly flows?: StoredFlows | undefined;
@@ -58,7 +58,7 @@ export type BaselinesView = Pick<
   | 'acceptedAtMs'
   | 'load'
   | 'series'
-  | 'outcomes'
+  | 'ledger'
   | 'errors'
   | 'flows'
   | 'jobs'
@@ -196,13 +196,13 @@ export class Baselines {
         service,
         learnedMs: baselines.learnedMs,
         load: baselines.load.sumUsualBefore(nowMs),
-        series: Array.from(baselines.series.values(), ({ name, usedAtMs, usual, outcomes }) => ({
+        series: Array.from(baselines.series.values(), ({ name, usedAtMs, usual, ledger }) => ({
           name,
           idleMs: Math.max(0, nowMs - usedAtMs),
           usual,
-          outcomes: outcomes.stored,
+          outcomes: ledger.stored,
         })),
-        outcomes: baselines.outcomes.stored,
+        outcomes: baselines.ledger.stored,
         errors: baselines.errors.stored,
         flows: baselines.flows.stored,
         jobs: baselines.jobs.stored,
@@ -216,7 +216,7 @@ export class Baselines {
     baselines.ranAtMs = nowMs;
     baselines.learnedMs = stored.learnedMs;
     baselines.load.usual = sumTotals([stored.load]);
-    baselines.outcomes = new ServiceOutcomes(baselines.series, stored.outcomes);
+    baselines.ledger = new ServiceLedger(baselines.series, stored.outcomes);
     baselines.errors.restore(stored.errors ?? [], nowMs);
     if (stored.flows !== undefined) baselines.flows.restore(stored.flows);
     baselines.jobs.restore(stored.jobs ?? []);
@@ -225,7 +225,7 @@ export class Baselines {
       const series = this.findOrAddSeries(baselines, name, nowMs - idleMs);
       if (series === undefined) continue;
       series.usual = sumTotals([usual]);
-      series.outcomes = new Outcomes(name, outcomes);
+      series.ledger = new Ledger(name, outcomes);
     }
   }
 
@@ -261,7 +261,7 @@ export class Baselines {
 
     const elapsedMs = nowMs - (last?.atMs ?? source.firstSeenMs);
     const increment = buildIncrement(series, histogram, last, Math.min(HISTOGRAM_ROUND_MS, Math.max(1000, elapsedMs)));
-    applyIncrement(source, series, increment, histogram.status, nowMs);
+    applyIncrement(source, series, increment, histogram, nowMs);
     return increment;
   }
 
@@ -305,7 +305,7 @@ export class Baselines {
       histograms: new Map(),
       reportedUpMs: { errors: -1, flows: -1 },
     };
-    if (isSeenFromStart) source.baselines.outcomes.noteStart(nowMs);
+    if (isSeenFromStart) source.baselines.ledger.noteStart(nowMs);
     source.baselines.configure(incarnation, tags[SLOWDOWNS_TAG], observesOwnTime);
     source.baselines.flows.noteProcess(incarnation, [tags['version'], releaseIn(tags)].join());
     this.processes.set(nodeId, source);
@@ -444,24 +444,24 @@ function applyIncrement(
   source: Process,
   series: Series,
   { totals, failed, redirected, refused, untimed }: Increment,
-  status: number | undefined,
+  histogram: Histogram,
   nowMs: number,
 ): void {
   const { baselines } = source;
   const mayBeLearned = failed <= CLEAR_SHARE * totals.n;
   if (totals.n > 0) baselines.take(series, { source, atMs: nowMs, totals, isPending: mayBeLearned });
   series.usedAtMs = nowMs;
-  const { outcomes, isExternal } = baselines;
+  const { ledger, isExternal } = baselines;
   const ended: Ended = { count: totals.n + untimed, failed, redirected, refused };
-  outcomes.takeHistogram(series, ended, status);
+  ledger.takeHistogram(series, ended, histogram);
   const isExternalHost = isExternal !== undefined && (series.name === OTHER_TARGETS || isExternal(series.name));
-  if (isExternalHost) outcomes.takeExternal(series.name, ended);
+  if (isExternalHost) ledger.takeExternal(series.name, ended);
 }
 
 function takeOutcomes(source: Process, { results, state, mainLagMs, intervalMs }: Beat, nowMs: number): void {
   // The figures of a blocked process are ignored, because such a process repeats old figures or sends none.
   if (results === undefined || mainLagMs > 0) return;
-  const { outcomes } = source.baselines;
+  const { ledger } = source.baselines;
   const last = source.results ?? results;
   source.results = results;
   const ended: Ended = {
@@ -470,9 +470,9 @@ function takeOutcomes(source: Process, { results, state, mainLagMs, intervalMs }
     redirected: computeIncrease(results.redirected, last.redirected),
     refused: computeIncrease(results.refused, last.refused),
   };
-  outcomes.takeTotals(ended, computeIncrease(results.unmatched, last.unmatched));
-  outcomes.takeErrors(results);
-  if (state === 'running') outcomes.advance(nowMs, intervalMs);
+  ledger.takeTotals(ended, computeIncrease(results.unmatched, last.unmatched));
+  ledger.takeErrors(source.nodeId, results);
+  if (state === 'running') ledger.advance(nowMs, intervalMs);
 }
 
 function hasMeasurements({ results }: Beat): boolean {

@@ -7,7 +7,7 @@
  */
 import { computeKeptShare } from '../learning/fading-sum.js';
 import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
-import { Outcomes } from '../outcomes/outcomes.js';
+import { Ledger } from '../ledger/ledger.js';
 import {
   ACCEPTED_AFTER_MS,
   ALONE_FROM,
@@ -89,7 +89,7 @@ export class Series {
   /** These samples are kept while some of the requests look slow. The oldest sample comes first. */
   samples: Sample[] = [];
   slow: SlowWork | null = null;
-  outcomes: Outcomes;
+  ledger: Ledger;
   /** The life cycle exists only while it holds samples back, because most series are never slow. */
   private lifeCycle: LifeCycle | undefined;
   private suspectAtMs = -Infinity;
@@ -103,7 +103,7 @@ export class Series {
     public usedAtMs: number,
     public usual = noTotals(),
   ) {
-    this.outcomes = new Outcomes(name);
+    this.ledger = new Ledger(name);
   }
 
   get isTarget(): boolean {

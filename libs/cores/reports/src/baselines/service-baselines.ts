@@ -7,7 +7,7 @@ import { ServiceErrors } from '../caught-errors/service-errors.js';
 import { ServiceFlows } from '../flows/service-flows.js';
 import { ServiceJobs } from '../jobs/service-jobs.js';
 import { ServicePrograms } from '../jobs/service-programs.js';
-import { ServiceOutcomes } from '../outcomes/service-outcomes.js';
+import { ServiceLedger } from '../ledger/service-ledger.js';
 import {
   DRASTIC,
   HELD_BACK,
@@ -37,7 +37,7 @@ const NEVER_SLOW: Margins = { times: 1, moreMs: Infinity };
 export class ServiceBaselines {
   readonly series = new Map<string, Series>();
   readonly load = new Load();
-  outcomes = new ServiceOutcomes(this.series);
+  ledger = new ServiceLedger(this.series);
   readonly errors = new ServiceErrors(() => this.refuse('errors-of-service'));
   readonly flows = new ServiceFlows(() => this.refuse('topics-of-service'));
   readonly jobs = new ServiceJobs(() => this.refuse('jobs-of-service'));

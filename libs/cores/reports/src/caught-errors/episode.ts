@@ -6,8 +6,9 @@ import type { CountedError } from '@muster/contracts';
 import { exceedsShare, fallsShort, isFarBelow } from '../learning/chance.js';
 import { addFading } from '../learning/fading-sum.js';
 import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
-import { CAUGHT, CLEAR_SHARE, GROWN_TIMES, HANDFUL, HARM_ACCEPTED_AFTER_MS, MANY_FAILURES } from '../policy.js';
-import type { Tally } from '../version-test.js';
+import { isLoss } from '../ledger/table.js';
+import { CAUGHT, CLEAR_SHARE, GROWN_TIMES, HANDFUL, HARM_ACCEPTED_AFTER_MS } from '../policy.js';
+import type { Tally } from '../learning/chance.js';
 
 /** Holds what was usual before an episode. */
 export interface Before {
@@ -18,6 +19,9 @@ export interface Before {
   /** This many requests per millisecond usually meet no error. It is undefined for other work, and if not known. */
   readonly wellRate: number | undefined;
 }
+
+/** Only the time of reports that have the error counts, and agents send those this often. */
+const REPORTED_EVERY_MS = 5000;
 
 export class Episode {
   /** In this tally, `failed` counts the work that has met the error. */
@@ -88,7 +92,12 @@ export class Episode {
   }
 
   private isConvincing(): boolean {
-    const hasLasted = this.reportsWithError >= CAUGHT.reports && this.total.failed >= MANY_FAILURES.from.count;
+    const hasLasted = isLoss('caught', {
+      evidence: 'share',
+      count: this.total.failed,
+      share: this.recent.failed / this.recent.count,
+      ms: REPORTED_EVERY_MS * this.reportsWithError,
+    });
     // The share of a familiar error varies with the input, so such an error must hit nearly all work.
     const isFamiliar = this.before.share >= CAUGHT.familiarShare;
     if (isFamiliar && this.recent.count - this.recent.failed > CLEAR_SHARE * this.recent.count) return false;

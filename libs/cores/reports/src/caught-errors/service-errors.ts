@@ -4,9 +4,9 @@
  */
 import type { CountedError, ErrorCounts } from '@muster/contracts';
 import { sumBy } from '../failing.js';
-import type { Rejection } from '../losses/loss.js';
+import type { Loss } from '../ledger/loss.js';
 import { CAUGHT, CLEAR_SHARE } from '../policy.js';
-import type { Tally } from '../version-test.js';
+import type { Tally } from '../learning/chance.js';
 import { ErrorSeries, identifyError, type StoredErrorSeries } from './error-series.js';
 
 /** Describes an error that has lately hit most of one route's work, or most calls of one write, on one member. */
@@ -124,7 +124,7 @@ export class ServiceErrors {
   findRefusalError(
     route: string | undefined,
     status: number,
-    { rejected, sinceMs }: Rejection,
+    { lost, sinceMs }: Loss,
     nowMs: number,
   ): CountedError | undefined {
     const recentMs = Math.min(sinceMs, CAUGHT.refusalsMs);
@@ -138,7 +138,7 @@ export class ServiceErrors {
       error: reports.findLast(({ message }) => message !== undefined) ?? (reports.at(-1) as CountedError),
       count: sumBy(reports, ({ refused }) => refused?.n),
     }));
-    const countMin = (CLEAR_SHARE * rejected * coveredMs) / sinceMs;
+    const countMin = (CLEAR_SHARE * lost * coveredMs) / sinceMs;
     const commonestCount = Math.max(...kinds.map(({ count }) => count));
     // A failed call or a bug counts even beside a commoner error, because that one may be behind the usual refusals.
     const [best] = kinds

@@ -6,15 +6,13 @@ import type { CountedError } from '@muster/contracts';
 import { rankError } from '../caught-errors/service-errors.js';
 import { sumBy } from '../failing.js';
 import { addFading, computeKeptShare } from '../learning/fading-sum.js';
-import { measureAddedFailures } from '../losses/failed-work.js';
-import type { Loss } from '../losses/loss.js';
-import { FailureShare, type FailureState } from '../outcomes/failure-share.js';
-import { copyFailureState } from '../outcomes/outcomes.js';
-import { CAUGHT, CLEAR_SHARE, DRY, HANDFUL, LATELY, REPLACED } from '../policy.js';
+import { type FailedLoss, FailedWork, type FailureRules, type StoredFailures } from '../ledger/failed-work.js';
+import type { Evidence } from '../ledger/table.js';
+import { CAUGHT, CLEAR_SHARE, HANDFUL, LATELY } from '../policy.js';
 import type { PassedOn } from './passed-on.js';
 import { nameTopicInput, type Period } from './period.js';
 
-export interface DeadLetterLoss extends Loss {
+export interface DeadLetterLoss extends FailedLoss {
   readonly handler: string;
   /** The handler reads this topic. */
   readonly from: string;
@@ -22,33 +20,28 @@ export interface DeadLetterLoss extends Loss {
   readonly to: string;
   /** This is the error behind them. It is undefined if the handler or a call has failed, whose report has the error. */
   readonly counted: CountedError | undefined;
-  /** The counts cover this time. It leaves out the first period of the loss, which may have begun in its middle. */
-  readonly countedMs: number;
-  readonly count: number;
-  readonly passedOn: number;
-  /** It is undefined if there have been so many dead letters since the handler was first seen. */
-  readonly usualShare: number | undefined;
 }
 
 export interface StoredDeadLetters {
   readonly from: string;
-  readonly failures: FailureState;
+  readonly failures: StoredFailures;
 }
 
-export class DeadLetters {
-  private readonly share: FailureShare;
+export class DeadLetters implements FailureRules {
+  readonly goodPerMs = 0;
+  private readonly account: FailedWork;
   private readonly lately = { count: 0, withError: 0 };
   private latest: Pick<DeadLetterLoss, 'handler' | 'to' | 'counted'> | undefined;
 
   constructor(
     private readonly from: string,
-    stored?: FailureState,
+    stored?: StoredFailures,
   ) {
-    this.share = new FailureShare(stored && copyFailureState(stored));
+    this.account = new FailedWork('dead-letters', stored);
   }
 
   get stored(): StoredDeadLetters {
-    return { from: this.from, failures: copyFailureState(this.share.state) };
+    return { from: this.from, failures: this.account.stored };
   }
 
   /** True if most of the handler's latest records have met an error. */
@@ -57,27 +50,14 @@ export class DeadLetters {
   }
 
   get loss(): DeadLetterLoss | undefined {
-    const { latest, from, share } = this;
-    const { rise, usualShare } = share;
-    const isRisen = rise?.isLasting === true;
-    const ofOnset = measureAddedFailures(share.sinceChange, usualShare);
-    const figures = ofOnset === undefined ? rise : share.sumAfterOnset(2 * DRY.periodMs);
-    if (latest === undefined || figures === undefined || (ofOnset === undefined && !isRisen)) return undefined;
-    const [count, passedOn] = [Math.round(figures.count), Math.round(figures.failed)];
-    const isLearned = share.state.usual.count > 0;
-    return {
-      ...latest,
-      from,
-      count,
-      passedOn,
-      usualShare: isLearned ? usualShare : undefined,
-      sinceMs: ofOnset?.sinceMs ?? figures.ms,
-      countedMs: figures.ms,
-      good: count - passedOn,
-      expected: count * (1 - usualShare),
-      share: Math.max(0, (figures.failed / figures.count - usualShare) / (1 - usualShare)),
-      isLasting: isRisen || (isLearned && ofOnset !== undefined && this.hasLasted(ofOnset)),
-    };
+    const { latest, from } = this;
+    const { loss } = this.account;
+    return latest && loss && !loss.isDoubtful ? { ...loss, ...latest, from } : undefined;
+  }
+
+  /** A share that is usual for the handler drifts, so a small rise of it must last for minutes. */
+  weigh(): Evidence {
+    return this.account.usualShare < CAUGHT.familiarShare ? 'new' : 'replaced';
   }
 
   /** Takes a period that has just ended. Returns true if the dead letters have just been accepted as usual. */
@@ -96,14 +76,7 @@ export class DeadLetters {
       const counted = findErrorBehind([...(errors.get(handled.name)?.values() ?? [])], deadCount) ?? kept;
       this.latest = { handler: handled.name, to: most.topic, counted };
     }
-    return this.share.advance(count, deadCount, ms);
-  }
-
-  /** A share that is usual for the handler drifts, so a small rise of it must last for minutes. */
-  private hasLasted({ expected, good, share, sinceMs }: Loss): boolean {
-    if (expected - good < REPLACED.count) return false;
-    if (share >= REPLACED.familiarShare) return sinceMs >= REPLACED.partMs;
-    return this.share.usualShare < CAUGHT.familiarShare && sinceMs >= REPLACED.doubtfulMs;
+    return this.account.advance({ count, failed: deadCount, ms }, this);
   }
 }
 

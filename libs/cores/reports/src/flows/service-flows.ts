@@ -4,7 +4,7 @@
  */
 import type { ErrorCounts, TopicFlows } from '@muster/contracts';
 import { computeKeptShare } from '../learning/fading-sum.js';
-import { DRY, HALF_LIFE_MS, HANDFUL, LAST_FAILURE_MS, SINCE_START_MS, SURGE_TIMES } from '../policy.js';
+import { DRY, HALF_LIFE_MS, HANDFUL, LAST_FAILURE_MS, RATE_KNOWN_MS, SINCE_START_MS, SURGE_TIMES } from '../policy.js';
 import { type DeadLetterLoss, DeadLetters, type StoredDeadLetters } from './dead-letters.js';
 import { listPassedOn } from './passed-on.js';
 import { ANY_INPUT, findTopicOfInput, INPUTS_MAX, nameTopicInput, Period, TOPICS_MAX } from './period.js';
@@ -173,7 +173,7 @@ export class ServiceFlows {
     for (const [input, learned] of inputs) {
       const taken = period.taken.get(input) ?? 0;
       // A surge is learned only in part, so that a replay does not become the usual input while it lasts.
-      const takenMax = learned.ms < DRY.lastingMs ? Infinity : SURGE_TIMES * (usuallyTaken.get(input) ?? 0) + HANDFUL;
+      const takenMax = learned.ms < RATE_KNOWN_MS ? Infinity : SURGE_TIMES * (usuallyTaken.get(input) ?? 0) + HANDFUL;
       learned.taken = keptShare * learned.taken + Math.min(taken, takenMax);
       learned.ms = keptShare * learned.ms + period.ms;
       if (taken > 0) learned.flowedMs += period.ms;

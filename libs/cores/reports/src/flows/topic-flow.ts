@@ -7,18 +7,9 @@ import { sumBy } from '../failing.js';
 import { hasVanished, isFarBelow } from '../learning/chance.js';
 import { computeKeptShare } from '../learning/fading-sum.js';
 import type { Finding } from '../learning/life-cycle.js';
-import { Absence } from '../losses/absence.js';
-import type { Loss } from '../losses/loss.js';
-import {
-  DRY,
-  FAILURES_MIN,
-  HALF_LIFE_MS,
-  HANDFUL,
-  HARM_ACCEPTED_AFTER_MS,
-  STEADY,
-  SURGE_TIMES,
-  VANISHED,
-} from '../policy.js';
+import { Absence } from '../ledger/absence.js';
+import type { Loss } from '../ledger/loss.js';
+import { DRY, FAILURES_MIN, HALF_LIFE_MS, HANDFUL, HARM_ACCEPTED_AFTER_MS, STEADY, SURGE_TIMES } from '../policy.js';
 import { addCount, ANY_INPUT, type Period } from './period.js';
 
 /** Holds the learned counts of one input for which records are sent to the topic. */
@@ -118,8 +109,7 @@ export class TopicFlow {
       : absence.advance(
           { ms: step.ms, good: step.sentCount, expected: this.expect(step.taken) },
           {
-            share: VANISHED.share,
-            lastingMs: DRY.lastingMs,
+            form: 'dry',
             acceptedAfterMs: HARM_ACCEPTED_AFTER_MS,
             judge: () => this.judge(gap),
           },

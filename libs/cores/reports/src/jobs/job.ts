@@ -4,7 +4,7 @@
  */
 import type { JobReport, JobStatus } from '@muster/contracts';
 import { type Finding, LifeCycle } from '../learning/life-cycle.js';
-import type { Loss } from '../losses/loss.js';
+import type { Loss } from '../ledger/loss.js';
 import { JOB_CATCH_UP_MS, JOB_LATE, JOB_REGULAR_MS, JOB_UNSEEN_MS, SAME_RUN_MS } from '../policy.js';
 import { LearnedSchedule, type StoredSchedule } from './learned-schedule.js';
 
@@ -78,7 +78,7 @@ export class Job {
     if (!this.cycle.isOpen || startedAtUnixMs === undefined || dueAtUnixMs === undefined) return undefined;
     const sinceMs = Math.max(0, nowUnixMs - dueAtUnixMs);
     // Only the first missed run is known for certain, because the pauses of a schedule may differ.
-    const loss: Loss = { sinceMs, good: 0, expected: 1, share: 1, isLasting: true };
+    const loss: Loss = { sinceMs, good: 0, lost: 1, share: 1, isLasting: true };
     return { ...loss, name, startedAtUnixMs, dueAtUnixMs, isDeclared: this.learned === undefined };
   }
 

@@ -3,15 +3,21 @@
  * chance. Each test computes a log-likelihood ratio, which grows with the strength of the evidence for a difference.
  */
 import {
+  CLEAR_SHARE,
   CONFIRMS_FROM,
   ORDINARY_SHARE,
   RISE,
   SHARE_CHANGED_FROM,
   TRAFFIC_DRIFT,
   UNLIKELY,
-  VANISHED,
 } from '../policy.js';
-import type { Tally } from '../version-test.js';
+
+export interface Tally {
+  readonly count: number;
+  readonly failed: number;
+}
+
+export const computeTallyShare = ({ count, failed }: Tally): number => (count === 0 ? 0 : failed / count);
 
 const computeLogTerm = (count: number, expected: number): number =>
   count <= 0 ? 0 : count * Math.log(count / expected);
@@ -84,14 +90,17 @@ export const isMostBeyondChance = (tally: Tally): boolean =>
 export const haveOtherShares = (first: Tally, second: Tally): boolean =>
   compareShares(first, second) >= SHARE_CHANGED_FROM;
 
+/** Returns the variance of a count that drifts with the traffic, as a multiple of its mean. */
+export const computeDriftVariance = (expected: number): number => 1 + TRAFFIC_DRIFT ** 2 * expected;
+
 /**
  * Returns how strongly a count speaks against an expected count, as a log-likelihood ratio. Traffic drifts by a few
  * percent, so a large count proves less than a Poisson test alone would say.
  */
 export const computeMisfit = (count: number, expected: number): number =>
-  computePoissonRatio(count, expected) / (1 + TRAFFIC_DRIFT ** 2 * expected);
+  computePoissonRatio(count, expected) / computeDriftVariance(expected);
 
-export const isFarBelow = (count: number, expected: number): boolean => count < VANISHED.share * expected;
+export const isFarBelow = (count: number, expected: number): boolean => count < CLEAR_SHARE * expected;
 
 /**
  * True if a Poisson test finds the count lower than expected. The threshold is low, because this test

@@ -6,22 +6,17 @@
  * calls do harm, and which failing work is still unexplained.
  */
 import { explainByCalls } from '../by-calls.js';
-import { explainCaughtErrors, explainDeadLetters, explainDryTopics } from '../by-hidden.js';
-import { explainAbsentTraffic, explainRejections, explainRises } from '../by-outcomes.js';
+import { explainLosses } from '../by-losses.js';
 import { explainUnreadDestinations } from '../by-subscriptions.js';
 import { explainMissingReplies, explainStuckGroups, explainUnfedGroups } from '../by-topics.js';
 import type { Phase } from '../graph.js';
 
 export const FAILING_WORK: Phase = [
-  // Failing routes are linked to their calls first, because `explainByCalls` skips routes that already have a link.
+  // Gradual failures come first, because the last seconds hold too few of their calls to show the cause.
+  explainLosses('failed'),
   explainByCalls,
-  explainRejections,
-  explainRises,
-  explainAbsentTraffic,
   // Dead letters and dry topics must come after caught errors, because they use the links of those errors.
-  explainCaughtErrors,
-  explainDeadLetters,
-  explainDryTopics,
+  explainLosses('rejected', 'absent', 'caught', 'dead-letters', 'dry'),
   explainUnreadDestinations,
   explainMissingReplies,
   // Stuck groups must come after `explainByCalls`, because they use its links from message handlers to calls.

@@ -6,7 +6,7 @@
  */
 import { explainByOwnBus } from '../by-brokers.js';
 import { explainByConsequence } from '../by-consequence.js';
-import { explainUnusedRoutes } from '../by-demand.js';
+import { explainLosses } from '../by-losses.js';
 import type { Phase } from '../graph.js';
 import { explainByCycle, explainByOwnFault } from '../own.js';
 
@@ -16,7 +16,7 @@ export const OWN_FAULTS: Phase = [
   // does not become several causes.
   explainByConsequence,
   // Any other trouble may explain an unused route, so all that trouble must have its links by now.
-  explainUnusedRoutes,
+  explainLosses('unused'),
   explainByOwnFault,
   // Cycles come last, because a cycle matters only for symptoms that still lead to no cause.
   explainByCycle,

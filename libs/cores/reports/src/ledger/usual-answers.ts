@@ -1,6 +1,8 @@
 /** This file learns how much work one route, handler or service usually gets, and how that work is answered. */
+import { computeTallyShare, hasVanished, type Tally } from '../learning/chance.js';
 import { computeKeptShare } from '../learning/fading-sum.js';
 import { HALF_LIFE_MS, LATELY, RATE_KNOWN_MS } from '../policy.js';
+import { Visits } from './visits.js';
 
 /**
  * Counts how requests or messages were answered in `ms` milliseconds. An error reply counts as refused. `stray` counts
@@ -44,14 +46,10 @@ function addAnswers(sum: Answers, added: Answers, keptShare = 1): void {
   sum.onOwnPath = keptShare * sum.onOwnPath + added.onOwnPath;
 }
 
-export function sumAnswers(steps: readonly Answers[]): Answers {
-  const sum = createAnswers();
-  for (const step of steps) addAnswers(sum, step);
-  return sum;
-}
-
 export const countEnded = ({ succeeded, redirected, refused, failed }: AnswerCounts): number =>
   succeeded + redirected + refused + failed;
+
+export const tallyRefusals = (counts: AnswerCounts): Tally => ({ count: countEnded(counts), failed: counts.refused });
 
 export class UsualAnswers {
   /** These counts fade faster than the usual ones. They follow a burst, and forget a scanner soon after it has left. */
@@ -59,7 +57,10 @@ export class UsualAnswers {
   /** This much work is not rejected in each millisecond between bursts. It falls at once, and rises slowly. */
   calmRate = Infinity;
 
-  constructor(readonly counts = createCounts()) {}
+  constructor(
+    readonly counts = createCounts(),
+    readonly visits = new Visits(),
+  ) {}
 
   get isLearned(): boolean {
     return this.counts.ms >= RATE_KNOWN_MS;
@@ -71,12 +72,25 @@ export class UsualAnswers {
   }
 
   /** Redirects are good work on a route that usually redirects, such as a form or a short link. */
+  get redirectsAreGood(): boolean {
+    return this.counts.redirected > this.counts.succeeded;
+  }
+
   countGood({ succeeded, redirected }: AnswerCounts): number {
-    return succeeded + (this.counts.redirected > this.counts.succeeded ? redirected : 0);
+    return succeeded + (this.redirectsAreGood ? redirected : 0);
   }
 
   countRejected(counts: AnswerCounts): number {
     return counts.succeeded + counts.redirected + counts.refused - this.countGood(counts);
+  }
+
+  tallyRejections(counts: AnswerCounts): Tally {
+    return { count: countEnded(counts), failed: this.countRejected(counts) };
+  }
+
+  /** The lower of the usual and the latest share counts, so that a scanner that has left hides no loss. */
+  findUsualShare(tally = (counts: AnswerCounts): Tally => this.tallyRejections(counts)): number {
+    return Math.min(...this.references.map((counts) => computeTallyShare(tally(counts))));
   }
 
   /** Returns how much work usually ends well in `ms` milliseconds, or 0 while too little has been learned. */
@@ -90,6 +104,11 @@ export class UsualAnswers {
     const { counts, lately } = this;
     const latestRate = lately.ms >= LATELY.leastMs ? count(lately) / lately.ms : Infinity;
     return Math.min(count(counts) / counts.ms, latestRate) * ms;
+  }
+
+  /** True if so few visits have come that chance cannot explain it. */
+  haveVisitsVanished(count: number, expected: number): boolean {
+    return hasVanished(count / this.visits.size, expected / this.visits.size);
   }
 
   learn(answers: Answers): void {

@@ -3,34 +3,41 @@
  * learned as usual only if neither holds them. The first asks whether the work arrives at all. The second asks whether
  * the work that arrives is rejected.
  */
-import { hasVanished, isFarBelow } from '../learning/chance.js';
+import { isFarBelow, type Tally } from '../learning/chance.js';
 import { computeKeptShare } from '../learning/fading-sum.js';
 import type { Action, Finding } from '../learning/life-cycle.js';
 import {
-  DORMANT_MS,
   DRY,
   GROWN_TIMES,
   HALF_LIFE_MS,
-  REPLACED,
-  SHARE_COUNT,
+  LAST_FAILURE_MS,
+  ORDINARY_SHARE,
+  PLATEAU,
+  SINCE_START_MS,
   STEADY,
   UNUSED,
-  VANISHED,
 } from '../policy.js';
 import { Absence, type AbsenceRules, type Arrivals } from './absence.js';
-import type { Loss, Rejection } from './loss.js';
-import { type RejectionRules, Rejections } from './rejections.js';
+import type { Circumstances, HurtClients } from './hurt-clients.js';
+import type { Loss } from './loss.js';
+import { sumSteps } from './plateau.js';
+import { REJECTED_FROM, type RejectionRules, type Rejection, RejectedWork } from './rejected-work.js';
 import { computeRejectedShare } from './replacement.js';
 import { createSteadiness, expectBeside, learnUse, type Steadiness } from './steadiness.js';
+import { findLeast, isLoss } from './table.js';
+import { Visits } from './visits.js';
 import { type Sibling, Takeover } from './takeover.js';
 import {
   type AnswerCounts,
   type Answers,
   countEnded,
   createAnswers,
-  sumAnswers,
+  tallyRefusals,
   UsualAnswers,
 } from './usual-answers.js';
+
+const SHORTEST_GAP_MS = findLeast('rejected', 'vanished').ms;
+const UNUSED_FROM = findLeast('unused', 'vanished');
 
 /** All series without a gap share this object, which saves memory. */
 const NO_ANSWERS: Readonly<Answers> = createAnswers();
@@ -40,11 +47,12 @@ export interface Company {
   /** This is the time for which the service has had work. */
   readonly workedMs: number;
   listSiblings(): readonly GoodWork[];
-  /** True if a process of the service has started within this time, and so may have come without a route. */
-  hasStartedWithin(ms: number): boolean;
+  /** This is the time since a process of the service has last started. */
+  readonly sinceStartMs: number;
 }
 
-export class GoodWork implements Sibling {
+export class GoodWork implements Sibling, RejectionRules, Circumstances<Answers> {
+  readonly form = 'rejected';
   readonly usual: UsualAnswers;
   /** This is the time since a success was last reported. */
   quietMs = 0;
@@ -54,6 +62,7 @@ export class GoodWork implements Sibling {
   redirect: number | undefined;
   /** Only for a whole service: the rate of its rejections that are known to replace no good work. */
   additionalPerMs = 0;
+  clients: HurtClients<Answers> | undefined;
   private company: Company | undefined;
   /** This exists only during a gap that is longer than the usual pauses between reports, which saves memory. */
   private absence: Absence | undefined;
@@ -65,33 +74,54 @@ export class GoodWork implements Sibling {
   private unusedMs = 0;
   /** This is the longest recent time between two reports, which agents send in turns. */
   private longestPauseMs = 0;
-  private rejections: Rejections | undefined;
+  private rejections: RejectedWork | undefined;
   private takeover: Takeover | undefined;
 
   constructor(
     stored?: AnswerCounts,
     public steadiness?: Steadiness,
+    visitSize?: number,
   ) {
-    this.usual = new UsualAnswers(stored);
+    this.usual = new UsualAnswers(stored, new Visits(visitSize));
     this.watchedMs = stored?.ms ?? 0;
   }
 
   get rejection(): Rejection | undefined {
     const { absence, gap, usual } = this;
     if (!absence?.isOpen || !this.isStray) return this.rejections?.loss;
-    const rejected = Math.round(this.countAddedStrays());
-    const figures = { good: usual.countGood(gap), expected: usual.expectGood(gap.ms), rejected };
-    return { ...absence.loss, ...figures, isStray: true, isRedirect: false, isDoubtful: false };
+    const lost = Math.round(this.countAddedStrays());
+    const figures = { good: usual.countGood(gap), expected: usual.expectGood(gap.ms), lost };
+    return { ...absence.loss, ...figures, isStray: true, isReplaced: true, isRedirect: false, isDoubtful: false };
   }
 
   /** Describes the work that no longer arrives, although the rest of the service's work does. */
-  get absent(): Loss | undefined {
+  get unused(): Loss | undefined {
     return this.absence?.isOpen && !this.isStray ? this.absence.loss : undefined;
   }
 
   /** True while its rejections are those of additional requests. */
   get hasAdditionalRejections(): boolean {
     return this.rejections?.areAdditional === true;
+  }
+
+  get isWholeService(): boolean {
+    return this.company === undefined;
+  }
+
+  get usualShare(): number {
+    return this.usual.findUsualShare(tallyRefusals);
+  }
+
+  get goodPerMs(): number {
+    return this.expectGood(1);
+  }
+
+  tally(answers: AnswerCounts): Tally {
+    return tallyRefusals(answers);
+  }
+
+  areAdditional(rejectedPerMs: number): boolean {
+    return this.additionalPerMs >= rejectedPerMs / 2;
   }
 
   expectGood(ms: number): number {
@@ -102,9 +132,10 @@ export class GoodWork implements Sibling {
   advance(step: Answers, company: Company | undefined): boolean {
     this.company = company;
     this.noteUse(step);
+    this.noteVisits(step);
     // During a rejection, work that stays away is part of that trouble.
     if (this.rejections?.isOpen) return this.judgeAnswers(step);
-    this.gap = this.gap === NO_ANSWERS ? step : sumAnswers([this.gap, step]);
+    this.gap = this.gap === NO_ANSWERS ? step : sumSteps([this.gap, step]);
     const action = this.judgeArrivals(step);
     if (action === 'hold') {
       if (this.isAbandoned) this.forgetGap();
@@ -122,30 +153,19 @@ export class GoodWork implements Sibling {
     const [good, expected] = [countEnded(answers), usual.expectAtLeast(countEnded, answers.ms)];
     if (this.absence === undefined) {
       if (!isFarBelow(good, expected)) return 'learn';
-      if (gap.ms < Math.max(VANISHED.successesMs, GROWN_TIMES * this.longestPauseMs)) return 'hold';
+      if (gap.ms < Math.max(SHORTEST_GAP_MS, GROWN_TIMES * this.longestPauseMs)) return 'hold';
     }
     return (this.absence ??= new Absence()).advance({ ms: answers.ms, good, expected }, this.absenceRules);
   }
 
-  private get isWholeService(): boolean {
-    return this.company === undefined;
-  }
-
+  /** Work that stays away may have been refused before its route, so the earlier row of that form applies first. */
   private get absenceRules(): AbsenceRules {
     const acceptedAfterMs = this.isStray ? Infinity : STEADY.historyMs;
     return {
-      share: VANISHED.share,
-      lastingMs: VANISHED.successesMs,
+      form: 'rejected',
       acceptedAfterMs,
+      visitSize: this.usual.visits.size,
       judge: (gap) => this.settleGap(gap),
-    };
-  }
-
-  private get rejectionRules(): RejectionRules {
-    return {
-      partMs: this.isWholeService ? REPLACED.doubtfulMs : REPLACED.partMs,
-      hasMoved: (lostPerMs) => this.hasMoved(lostPerMs),
-      areAdditional: (rejectedPerMs) => this.additionalPerMs >= rejectedPerMs / 2,
     };
   }
 
@@ -165,10 +185,18 @@ export class GoodWork implements Sibling {
     this.unusedMs = 0;
   }
 
+  /** A gap is compared with the visits before it, so it counts only once it has ended without trouble. */
+  private noteVisits(step: Answers): void {
+    const { visits } = this.usual;
+    if (this.absence?.isOpen || this.rejections?.isOpen) return visits.discard();
+    if (this.gap === NO_ANSWERS && this.quietMs <= step.ms) visits.endPeriodIfDue();
+    visits.add(countEnded(step), step.ms);
+  }
+
   private notePause(steadiness: Steadiness, stepMs: number): void {
     steadiness.longestGapMs = Math.max(steadiness.longestGapMs, this.unusedMs);
     // The pause is capped, because a very long one was an outage or a night, and must not delay the next detection.
-    const pauseMs = Math.min(this.unusedMs, VANISHED.replacedWithinMs / 2);
+    const pauseMs = Math.min(this.unusedMs, SINCE_START_MS / 2);
     const keptShare = computeKeptShare(this.unusedMs + stepMs, HALF_LIFE_MS.load);
     this.longestPauseMs = Math.max(pauseMs, keptShare * this.longestPauseMs);
   }
@@ -183,7 +211,7 @@ export class GoodWork implements Sibling {
     const finding = this.judgeUse(arrivals);
     if (finding !== 'usual') return finding;
     // Rejections outside the route may begin a little later, so a fall is not learned at once.
-    if (arrivals.ms < VANISHED.replacedWithinMs) return 'doubtful';
+    if (arrivals.ms < SINCE_START_MS) return 'doubtful';
     if (countEnded(this.gap) > 2 * this.usual.countGood(this.gap) && this.gap.failed > 0) return 'explained';
     this.acceptQuiet();
     return 'explained';
@@ -191,15 +219,16 @@ export class GoodWork implements Sibling {
 
   /**
    * Requests that reached no route count against this one only with evidence that they were meant for it: their paths
-   * begin like its own, or a process has started just before. Otherwise the route is only idle, as between two visits.
+   * begin like its own, or a process that may lack the route has started just before. Otherwise the route is only idle.
    */
   private isReplacedByStrays({ ms }: Readonly<Arrivals>): boolean {
-    const isMeant =
-      this.gap.onOwnPath >= this.gap.stray / 2 || this.company?.hasStartedWithin(ms + VANISHED.replacedWithinMs);
+    const { sinceStartMs = Infinity } = this.company ?? {};
+    const mayBeRemoved = sinceStartMs <= ms + SINCE_START_MS && sinceStartMs < this.watchedMs && ms <= PLATEAU.ms;
+    const isMeant = this.gap.onOwnPath >= this.gap.stray / 2 || mayBeRemoved;
     if (!isMeant) return false;
     const [added, expected] = [this.countAddedStrays(), this.usual.expectGood(ms)];
     // Strays that far outnumber the requests of this route must come from some other traffic.
-    const isAboutAsMany = added >= Math.max(SHARE_COUNT.least, expected / 2) && !isFarBelow(expected, added);
+    const isAboutAsMany = added >= Math.max(PLATEAU.least, expected / 2) && !isFarBelow(expected, added);
     return isAboutAsMany && ms >= 2 * this.longestPauseMs;
   }
 
@@ -218,14 +247,16 @@ export class GoodWork implements Sibling {
     const hasCompany =
       usualOthers >= Math.min(UNUSED.company.share * expected, UNUSED.company.perMs * ms) && others >= usualOthers / 2;
     const least = Math.min(expected, expectBeside(steadiness, others));
+    const share = 1 - good / expected;
     // Work that had been falling already has been moved or given up by degrees.
     const wasFalling = expected < (countEnded(usual.counts) * ms) / usual.counts.ms / 2;
-    if (!hasCompany || wasFalling || good >= STEADY.share * expected || !isFarBelow(good, least)) return 'usual';
+    if (!hasCompany || wasFalling || share <= UNUSED_FROM.share || !isFarBelow(good, least)) return 'usual';
     const taker = this.findTaker(expected / ms, ms);
     if (taker === 'new' || taker === 'known') return ms >= UNUSED.movedMs ? 'usual' : 'doubtful';
-    const lastingMs = Math.max(UNUSED.lastingMs, DRY.timesLongestGap * steadiness.longestGapMs);
-    if (taker === 'none' && ms >= lastingMs && hasVanished(good, least)) return 'trouble';
-    return Math.max(ms, lastingMs) >= UNUSED.longestMs ? 'usual' : 'doubtful';
+    const lastingMs = DRY.timesLongestGap * steadiness.longestGapMs;
+    const hasLasted = ms >= lastingMs && isLoss('unused', { evidence: 'vanished', count: expected - good, share, ms });
+    if (taker === 'none' && hasLasted && usual.haveVisitsVanished(good, least)) return 'trouble';
+    return Math.max(ms, lastingMs) >= PLATEAU.ms ? 'usual' : 'doubtful';
   }
 
   private findTaker(lostPerMs: number, sinceMs: number): ReturnType<Takeover['findTaker']> {
@@ -235,9 +266,9 @@ export class GoodWork implements Sibling {
   }
 
   /** A temporary redirect may lead to a login page, so it is a move only from a single route to a new one. */
-  private hasMoved(lostPerMs: number): boolean {
+  hasMoved(lostPerMs: number): boolean {
     if (this.company === undefined) return false;
-    const taker = this.findTaker(lostPerMs, this.rejections?.held.ms ?? 0);
+    const taker = this.findTaker(lostPerMs, this.rejections?.held?.ms ?? 0);
     if (taker === undefined || taker === 'none') return taker === undefined;
     if (this.redirect === 301 || this.redirect === 308) return true;
     const isRedirected = (sibling: GoodWork): boolean => sibling !== this && sibling.rejection?.isRedirect === true;
@@ -247,7 +278,9 @@ export class GoodWork implements Sibling {
   /** Later strays may have nothing to do with this route, so its loss is forgotten once they have long been rare. */
   private get isAbandoned(): boolean {
     if (!this.absence?.isOpen || !this.isStray) return false;
-    return this.gap.ms >= DORMANT_MS && this.countAddedStrays() < STEADY.share * this.expectGood(this.gap.ms);
+    return (
+      this.gap.ms >= LAST_FAILURE_MS.until && this.countAddedStrays() < ORDINARY_SHARE * this.expectGood(this.gap.ms)
+    );
   }
 
   private forgetGap(): void {
@@ -271,13 +304,16 @@ export class GoodWork implements Sibling {
   }
 
   private judgeAnswers(answers: Answers): boolean {
-    const { usual } = this;
-    const isSuspect = usual.isLearned && computeRejectedShare(answers, usual) >= REPLACED.share;
-    if (isSuspect) this.rejections ??= new Rejections(usual);
+    const { usual, clients } = this;
+    const sinceRise = clients?.advance(answers, this, this.rejections?.isOpen === true);
+    const isSuspect = sinceRise !== undefined || computeRejectedShare(answers, usual) >= REJECTED_FROM.share;
+    if (isSuspect && usual.isLearned) this.rejections ??= new RejectedWork(usual, this);
     const { rejections } = this;
-    const action = rejections?.advance(answers, this.rejectionRules) ?? 'learn';
-    if (action === 'learn') this.learn(rejections?.held ?? answers);
-    if (action === 'accept' && rejections !== undefined) usual.restart(rejections.held);
+    if (rejections === undefined) clients?.forgetLoss();
+    else rejections.clients = clients;
+    const [action, released] = rejections?.advance(answers, sinceRise) ?? ['learn', answers];
+    if (action === 'learn') this.learn(released);
+    if (action === 'accept') usual.restart(released);
     if (action !== 'hold') this.takeover = undefined;
     if (rejections?.isCalm || action === 'accept') this.rejections = undefined;
     return action === 'accept';

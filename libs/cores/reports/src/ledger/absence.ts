@@ -7,17 +7,18 @@ import { hasVanished, isFarBelow } from '../learning/chance.js';
 import { addFading } from '../learning/fading-sum.js';
 import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
 import { HANDFUL } from '../policy.js';
-import type { Loss } from './loss.js';
+import type { Form, Loss } from './loss.js';
+import { findLeast, isLoss } from './table.js';
 
 /** Counts the work that has come in `ms` milliseconds, and the work that was expected. */
 export type Arrivals = Record<'ms' | 'good' | 'expected', number>;
 
 export interface AbsenceRules {
-  /** A gap lasts while less than this share of the expected work comes. */
-  readonly share: number;
-  /** A shorter gap is not judged. */
-  readonly lastingMs: number;
+  /** The table's row for this form says how much work must be missing, and for how long. */
+  readonly form: Form;
   readonly acceptedAfterMs?: number;
+  /** This many pieces of work come together, so chance decides about visits and not about each of them. */
+  readonly visitSize?: number;
   /** Judges a gap that is long enough, and that chance cannot explain. Without this function, such a gap is trouble. */
   readonly judge?: (gap: Readonly<Arrivals>) => Finding;
 }
@@ -38,7 +39,7 @@ export class Absence {
   get loss(): Loss {
     const { ms, good, expected } = this.gap;
     const share = expected === 0 ? 0 : Math.max(0, 1 - good / expected);
-    return { sinceMs: ms, good, expected, share, isLasting: this.isOpen };
+    return { sinceMs: ms, good, lost: Math.round(share * expected), share, isLasting: this.isOpen };
   }
 
   advance(step: Readonly<Arrivals>, rules: AbsenceRules): Action {
@@ -60,10 +61,15 @@ export class Absence {
     return action;
   }
 
-  private judgeGap({ share, lastingMs, judge }: AbsenceRules): Finding {
+  private judgeGap({ form, judge, visitSize = 1 }: AbsenceRules): Finding {
     const { gap } = this;
-    if (gap.good >= share * gap.expected) return 'usual';
-    if (gap.ms < lastingMs || !hasVanished(gap.good, gap.expected)) return 'doubtful';
+    const { lost: count, share } = this.loss;
+    if (share <= findLeast(form, 'vanished').share) return 'usual';
+    if (
+      !isLoss(form, { evidence: 'vanished', count, share, ms: gap.ms }) ||
+      !hasVanished(gap.good / visitSize, gap.expected / visitSize)
+    )
+      return 'doubtful';
     return judge?.(gap) ?? 'trouble';
   }
 

@@ -1,29 +1,30 @@
 /**
- * This file collects the outcomes of all requests, messages, jobs and calls of one service, and has them judged in
+ * This file holds the ledgers of all requests, messages, jobs and calls of one service, and has them judged in
  * steps of about two seconds. Time counts only while some member sends heartbeats. So a restart of the service, or a
  * coordinator that is cut off, does not look like traffic or successes that have vanished.
  */
-import type { Failures, Results } from '@muster/contracts';
+import type { Failures, Histogram, Results } from '@muster/contracts';
+import { ClientSketch } from '@muster/counting';
 import { WINDOW_MS } from '../failing.js';
 import { computeKeptShare } from '../learning/fading-sum.js';
-import type { Company, GoodWork } from '../losses/good-work.js';
-import type { Rejection } from '../losses/loss.js';
-import { Traffic, type TrafficState } from '../losses/traffic.js';
+import type { Company, GoodWork } from './good-work.js';
+import type { Rejection } from './rejected-work.js';
+import { Traffic, type TrafficState } from './traffic.js';
 import { FAILURES_MIN, OUTAGE_SHARE } from '../policy.js';
-import { findRouteStart, isRequest } from '../routes.js';
+import { findRouteStart, isInTotals, isRequest } from '../routes.js';
 import { ALL_ROUTES } from '../version-test.js';
-import { FailureShare, type FailureState } from './failure-share.js';
-import { copyFailureState, type Ended, Outcomes, type StoredOutcomes } from './outcomes.js';
+import { FailedWork, type StoredFailures } from './failed-work.js';
+import { type Ended, Ledger, type StoredLedger } from './ledger.js';
 
-export interface StoredServiceOutcomes {
-  readonly all: StoredOutcomes;
-  readonly hosts: FailureState;
+export interface StoredServiceLedger {
+  readonly all: StoredLedger;
+  readonly hosts: StoredFailures;
   readonly traffic: TrafficState;
 }
 
-interface NamedOutcomes {
+interface NamedLedger {
   readonly name: string;
-  readonly outcomes: Outcomes;
+  readonly ledger: Ledger;
 }
 
 type Step = Record<'ms' | 'count' | 'unmatched' | 'additional' | 'externalCalls' | 'failedExternalCalls', number>;
@@ -43,20 +44,20 @@ const createStep = (): Step => ({
   failedExternalCalls: 0,
 });
 
-export class ServiceOutcomes implements Company {
+export class ServiceLedger implements Company {
   /**
-   * These outcomes cover all requests of the service together. They come from the totals that every heartbeat carries.
+   * This ledger covers all requests of the service together. Its counts come from the totals that every heartbeat carries.
    */
-  readonly all: Outcomes;
+  readonly all: Ledger;
   readonly traffic: Traffic;
   /**
    * The calls to all external hosts of the service are judged together, because some of those hosts are always dead.
    */
-  readonly hosts: FailureShare;
+  readonly hosts: FailedWork;
   /**
-   * Lists the routes and targets that have rising failures or a loss, so that an evaluation can skip all others.
+   * Lists the routes and targets that hold a loss, so that an evaluation can skip all others.
    */
-  unusual: readonly NamedOutcomes[] = [];
+  unusual: readonly NamedLedger[] = [];
   acceptedAtMs = -Infinity;
   workedMs: number;
   /**
@@ -72,20 +73,20 @@ export class ServiceOutcomes implements Company {
   private stepAtMs = Infinity;
 
   constructor(
-    private readonly series: ReadonlyMap<string, NamedOutcomes>,
-    stored?: StoredServiceOutcomes,
+    private readonly series: ReadonlyMap<string, NamedLedger>,
+    stored?: StoredServiceLedger,
   ) {
-    this.all = new Outcomes(ALL_ROUTES, stored?.all);
+    this.all = new Ledger(ALL_ROUTES, stored?.all);
     this.workedMs = stored?.all.answers?.ms ?? 0;
     this.traffic = new Traffic(stored && { ...stored.traffic, floors: [...stored.traffic.floors] });
-    this.hosts = new FailureShare(stored && copyFailureState(stored.hosts), OUTAGE_SHARE);
+    this.hosts = new FailedWork('failed', stored?.hosts, OUTAGE_SHARE);
   }
 
-  get stored(): StoredServiceOutcomes {
+  get stored(): StoredServiceLedger {
     const { floors, slotMs } = this.traffic.state;
     return {
       all: this.all.stored,
-      hosts: copyFailureState(this.hosts.state),
+      hosts: this.hosts.stored,
       traffic: { floors: [...floors], slotMs },
     };
   }
@@ -94,9 +95,9 @@ export class ServiceOutcomes implements Company {
    * Returns the status code of the redirects or refusals that have replaced the successes, or undefined while no member
    * has reported such a code.
    */
-  findRejectionStatus(outcomes: Outcomes, { isStray, isRedirect }: Rejection): number | undefined {
-    const isKnownByRoute = !isStray && outcomes !== this.all;
-    if (isKnownByRoute) return isRedirect ? outcomes.goodWork?.redirect : outcomes.refusal;
+  findRejectionStatus(ledger: Ledger, { isStray, isRedirect }: Rejection): number | undefined {
+    const isKnownByRoute = !isStray && ledger !== this.all;
+    if (isKnownByRoute) return isRedirect ? ledger.goodWork?.redirect : ledger.refusal;
     const [commonest] = [...this.countByStatus]
       .filter(([status]) => isStray || isRedirection(status) === isRedirect)
       .sort(([, a], [, b]) => b - a);
@@ -104,15 +105,15 @@ export class ServiceOutcomes implements Company {
   }
 
   listSiblings(): GoodWork[] {
-    return [...this.series.values()].flatMap(({ outcomes }) => outcomes.goodWork ?? []);
+    return [...this.series.values()].flatMap(({ ledger }) => ledger.goodWork ?? []);
   }
 
   noteStart(nowMs: number): void {
     this.startedAtMs = nowMs;
   }
 
-  hasStartedWithin(ms: number): boolean {
-    return this.beatAtMs - this.startedAtMs <= ms;
+  get sinceStartMs(): number {
+    return this.beatAtMs - this.startedAtMs;
   }
 
   takeTotals(ended: Ended, unmatched: number): void {
@@ -124,11 +125,13 @@ export class ServiceOutcomes implements Company {
     this.noteStatus(NOT_FOUND, unmatched);
   }
 
-  takeHistogram({ name, outcomes }: NamedOutcomes, ended: Ended, status: number | undefined): void {
-    outcomes.take(ended);
-    if (status === undefined) return;
-    const { goodWork } = outcomes;
-    if (!isRedirection(status)) outcomes.refusal = status;
+  takeHistogram({ name, ledger }: NamedLedger, ended: Ended, { status, clients }: Histogram): void {
+    ledger.take(ended);
+    if (clients !== undefined && isInTotals(name)) this.all.noteServed(clients);
+    if (clients !== undefined) ledger.noteServed(clients, isInTotals(name) ? this.all : undefined);
+    if (status === undefined || ended.redirected + ended.refused === 0) return;
+    const { goodWork } = ledger;
+    if (!isRedirection(status)) ledger.refusal = status;
     else if (goodWork !== undefined) goodWork.redirect = status;
     const rejected = ended.redirected + ended.refused;
     const onlyEverRejects = rejected === ended.count && goodWork?.usual.counts.succeeded === 0;
@@ -150,9 +153,14 @@ export class ServiceOutcomes implements Company {
     this.step.failedExternalCalls += weight * Math.min(count, failed);
   }
 
-  takeErrors({ routes = [], calls = [] }: Results): void {
-    for (const { route, failures } of routes) this.noteError(route, failures);
-    for (const { to, failures } of calls) this.noteError(to, failures);
+  takeErrors(nodeId: string, { routes = [], calls = [], hurt = [] }: Results): void {
+    for (const { route, failures } of routes) this.noteError(route, failures, nodeId);
+    for (const { to, failures } of calls) this.noteError(to, failures, nodeId);
+    for (const { of, outcome, n, sketch } of hurt) {
+      const losers = { n, sketch: ClientSketch.decode(sketch) };
+      this.series.get(of)?.ledger.noteLosers(outcome, losers);
+      if (isInTotals(of)) this.all.noteLosers(outcome, losers, of !== '');
+    }
   }
 
   /**
@@ -180,19 +188,19 @@ export class ServiceOutcomes implements Company {
     };
     if (this.workedMs > 0 || step.count > 0) this.workedMs += step.ms;
     const isAcceptedForService = this.all.advance({ ...ofOthers, ofService: 0 });
-    const isAcceptedForHosts = this.hosts.advance(step.externalCalls, step.failedExternalCalls, step.ms);
+    const isAcceptedForHosts = this.hosts.advance({
+      count: step.externalCalls,
+      failed: step.failedExternalCalls,
+      ms: step.ms,
+    });
     if (isAcceptedForService || isAcceptedForHosts) this.acceptedAtMs = nowMs;
-    const unusual: NamedOutcomes[] = [];
+    const unusual: NamedLedger[] = [];
     for (const series of this.series.values()) {
-      const { outcomes } = series;
+      const { ledger } = series;
       // Only a request can be answered before it reaches its route.
-      const isAccepted = outcomes.advance(
-        hasStrays && isRequest(series.name) ? addStrays(series.name) : ofOthers,
-        this,
-      );
+      const isAccepted = ledger.advance(hasStrays && isRequest(series.name) ? addStrays(series.name) : ofOthers, this);
       if (isAccepted) this.acceptedAtMs = nowMs;
-      const { failures, failedWork, goodWork } = outcomes;
-      if (failures.rise ?? failedWork ?? goodWork?.rejection ?? goodWork?.absent) unusual.push(series);
+      if (ledger.isUnusual) unusual.push(series);
     }
     this.unusual = unusual;
     unroutedByStart.clear();
@@ -206,8 +214,10 @@ export class ServiceOutcomes implements Company {
     if (goodWork) goodWork.additionalPerMs = keptShare * goodWork.additionalPerMs + ((1 - keptShare) * additional) / ms;
   }
 
-  private noteError(name: string, failures: Failures | undefined): void {
-    if (failures?.failed) this.series.get(name)?.outcomes.failures.note(failures);
+  private noteError(name: string, failures: Failures | undefined, nodeId: string): void {
+    if (!failures?.failed) return;
+    this.series.get(name)?.ledger.failures.note({ failures, nodeId });
+    if (isRequest(name)) this.all.failures.note({ failures, nodeId });
   }
 
   private noteStatus(status: number, count: number): void {

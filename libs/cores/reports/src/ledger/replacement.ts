@@ -5,7 +5,6 @@
  */
 import { compareShares, computeMisfit, hasVanished } from '../learning/chance.js';
 import { REPLACED, RISE, UNLIKELY } from '../policy.js';
-import type { Tally } from '../version-test.js';
 import { type AnswerCounts, type Answers, countEnded, type UsualAnswers } from './usual-answers.js';
 
 export interface Replacement {
@@ -25,29 +24,18 @@ export interface Replacement {
   readonly variation: number;
 }
 
-export const tallyRejections = (counts: AnswerCounts, usual: UsualAnswers): Tally => ({
-  count: countEnded(counts),
-  failed: usual.countRejected(counts),
-});
-
-/** The lower of the usual and the latest share counts, so that a scanner that has left hides no loss. */
-function findUsualShare(usual: UsualAnswers): number {
-  const shares = usual.references.map((counts) => usual.countRejected(counts) / Math.max(1, countEnded(counts)));
-  return Math.min(...shares);
-}
-
 /** Returns the share of the good work that is lost, if all rejections beyond the usual have replaced good work. */
 export function computeRejectedShare(answers: AnswerCounts, usual: UsualAnswers): number {
   const rejected = usual.countRejected(answers);
   if (rejected === 0) return 0;
-  const usualShare = findUsualShare(usual);
+  const usualShare = usual.findUsualShare();
   return usualShare === 1 ? 0 : Math.max(0, (rejected / countEnded(answers) - usualShare) / (1 - usualShare));
 }
 
 export function weighReplacement(answers: Answers, usual: UsualAnswers): Replacement {
   const served = countEnded(answers) - usual.countRejected(answers);
   const share = computeRejectedShare(answers, usual);
-  const rejected = share * countEnded(answers) * (1 - findUsualShare(usual));
+  const rejected = share * countEnded(answers) * (1 - usual.findUsualShare());
   const expectations = listExpectations(answers, usual);
   const least = Math.min(...expectations);
   const findBestFit = (count: number): number => Math.min(...expectations.map((value) => computeMisfit(count, value)));
@@ -91,11 +79,11 @@ const countAddedRejections = (answers: Answers, usual: UsualAnswers): number =>
 
 function hasGrown(answers: Answers, share: number, usual: UsualAnswers): boolean {
   const rejected = usual.countRejected(answers);
-  const hasDoubled = rejected >= RISE.times * findUsualShare(usual) * countEnded(answers);
+  const hasDoubled = rejected >= RISE.times * usual.findUsualShare() * countEnded(answers);
   const isBeyondChance = usual.references.some(
     (counts) =>
       usual.countRejected(counts) * countEnded(answers) < rejected * countEnded(counts) &&
-      compareShares(tallyRejections(answers, usual), tallyRejections(counts, usual)) >= UNLIKELY,
+      compareShares(usual.tallyRejections(answers), usual.tallyRejections(counts)) >= UNLIKELY,
   );
   const isMoreThanBefore = countAddedRejections(answers, usual) >= (share * rejected) / 2;
   return isBeyondChance && isMoreThanBefore && (hasDoubled || share >= REPLACED.familiarShare);

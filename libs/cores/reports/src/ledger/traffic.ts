@@ -4,9 +4,10 @@
  * get only as many requests as the lowest floor of the last half hour, and of this time yesterday. So the start of a
  * night, and the end of a batch or a load test, are not reported.
  */
-import { STEADY, VANISHED } from '../policy.js';
+import { STEADY } from '../policy.js';
 import { Absence, type AbsenceRules } from './absence.js';
 import type { Loss } from './loss.js';
+import { findLeast } from './table.js';
 
 /** This part of `Traffic` is saved, so that it survives a restart of the coordinator. */
 export interface TrafficState {
@@ -19,7 +20,7 @@ export interface TrafficState {
   slotMs: number;
 }
 
-/** `expected` is the number of requests that the service gets even at its quietest. */
+/** The loss is measured against the requests that the service gets even at its quietest. */
 export interface LostTraffic extends Loss {
   /** True if the service had been watched for a whole day, so the absence cannot be just its normal quiet evening. */
   readonly isDayKnown: boolean;
@@ -30,8 +31,8 @@ type RequestCount = Record<'count' | 'ms', number>;
 const SLOT_MS = 900_000;
 const SLOTS_MAX = 86_400_000 / SLOT_MS + 1;
 const SLOTS_NEAR = STEADY.nearMs / SLOT_MS + 1;
-const WINDOW_MS = VANISHED.trafficMs;
-const RULES: AbsenceRules = { share: STEADY.share, lastingMs: WINDOW_MS };
+const WINDOW_MS = findLeast('absent', 'vanished').ms;
+const RULES: AbsenceRules = { form: 'absent' };
 
 const createCount = (): RequestCount => ({ count: 0, ms: 0 });
 

@@ -1,0 +1,183 @@
+/**
+ * This file follows one form of loss in one series, from its onset until it is usual, over or accepted. An account
+ * holds work back from learning while more of it is lost than usual, and asks the table whether that is a loss. Each
+ * form only says what it counts as lost, what is usual, and which evidence it has.
+ */
+import { WINDOW_MS } from '../failing.js';
+import { computeTallyShare, type Tally } from '../learning/chance.js';
+import { addFading } from '../learning/fading-sum.js';
+import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
+import {
+  ACCEPTED_AFTER_MS,
+  FAILURES_MIN,
+  HARM_ACCEPTED_AFTER_MS,
+  ORDINARY_SHARE,
+  OUTAGE_SHARE,
+  PERIOD,
+  PLATEAU,
+  REPLACED,
+  SHARE_CHANGED_FROM,
+  STOPPED,
+} from '../policy.js';
+import type { HurtClients } from './hurt-clients.js';
+import type { Form, Loss } from './loss.js';
+import { Plateau, type Step } from './plateau.js';
+import { isLoss, type Measure } from './table.js';
+
+/** Evidence is measured on the held work, unless it brings figures of its own. */
+export type Weighed = Finding | readonly (Pick<Measure, 'evidence'> & Partial<Measure>)[];
+
+export abstract class Account<S extends Step> {
+  /** This work has ended since the onset, and is not learned yet. */
+  held: S | undefined;
+  /** This share of the good work is being lost at present. A pause in the loss does not change it. */
+  share = 0;
+  clients: HurtClients<S> | undefined;
+  /** True if the loss has seemed to be over, and has come back. */
+  protected isInBursts = false;
+  protected cycle = new LifeCycle();
+  protected readonly plateau: Plateau<S>;
+  /** The loss had this share when it was opened. A smaller loss takes more work to show its end. */
+  protected openingShare = Infinity;
+  /** The loss is over only after a pause of this length, if that is longer than usual. */
+  private endingPauseMs = 0;
+
+  constructor(
+    readonly form: Form,
+    empty: S,
+  ) {
+    this.plateau = new Plateau(empty, this);
+  }
+
+  get isOpen(): boolean {
+    return this.cycle.isOpen;
+  }
+
+  /** Sums up the latest work, but none from before the share last changed. */
+  get latest(): S {
+    const { plateau, held } = this;
+    return held !== undefined && plateau.total.ms > held.ms ? held : plateau.sumLatest(PERIOD.ms, PLATEAU.count);
+  }
+
+  abstract get isLearned(): boolean;
+
+  abstract get usualShare(): number;
+
+  /** Work is held back while at least this share of the good work is lost. */
+  protected abstract get leastShare(): number;
+
+  /** In the result, `failed` counts the work that is lost in this form. */
+  abstract tally(step: S): Tally;
+
+  /** True if the held work has lost more than chance explains. Its onset then no longer moves. */
+  protected abstract isBeyondChance(held: S): boolean;
+
+  protected abstract weigh(held: S): Weighed;
+
+  /** Returns the share of the good work that is lost, beyond the usual share. */
+  protected measureShare(step: S): number {
+    const { usualShare } = this;
+    return usualShare === 1 ? 0 : Math.max(0, (computeTallyShare(this.tally(step)) - usualShare) / (1 - usualShare));
+  }
+
+  protected measurePresentShare(latest: S): number {
+    return this.measureShare(latest);
+  }
+
+  protected describe(held: S): Loss {
+    const { count, failed } = this.tally(held);
+    const lost = Math.round(Math.max(0, failed - this.usualShare * count));
+    const figures = { sinceMs: held.ms, good: Math.round(count - failed), lost, share: this.share };
+    return { ...figures, isLasting: this.isOpen, clients: this.clients?.describe(failed, count) };
+  }
+
+  /** Returns what must become of the work that was held, including this step. */
+  protected take(step: S, pauseMs: number): readonly [Action, S] {
+    const isEstablished = this.isOpen || (this.held !== undefined && this.isBeyondChance(this.held));
+    const [wasPaused, beforeMs] = [this.held !== undefined && this.isPaused, this.plateau.total.ms];
+    const change = this.plateau.add(step, this.held && !isEstablished ? REPLACED.onsetFrom : SHARE_CHANGED_FROM);
+    if (change === 'rise' && wasPaused && isEstablished) this.noteBurst(beforeMs);
+    if (this.held === undefined) this.held = { ...step };
+    // Ordinary errors may have been held by chance before the loss began. The onset is then the later change.
+    else if (change === 'rise' && !isEstablished) this.held = { ...this.plateau.total };
+    else addFading(this.held, step);
+    const finding = this.isOpen ? this.judgeEnd(this.held) : this.judge(this.held, pauseMs);
+    const { held } = this;
+    const action = this.cycle.advance(finding, step.ms, this.acceptedAfterMs(held));
+    if (action !== 'hold') this.release();
+    return [action, held];
+  }
+
+  /** Opens the loss that distinct clients have shown, with all work since their number began to rise. */
+  protected openFor(sinceRise: S): void {
+    this.held = { ...sinceRise };
+    if (sinceRise.ms > this.plateau.total.ms) this.plateau.restart(sinceRise);
+    // Clients come in visits, so the loss is over only once several of them would have come.
+    this.endingPauseMs = (STOPPED.missing * sinceRise.ms) / (this.clients?.takeRiseAsLoss() ?? Infinity);
+    this.share = this.measureShare(sinceRise);
+    this.open(this.held);
+  }
+
+  protected open(held: S, lastedMs = held.ms): void {
+    this.held = held;
+    this.cycle = new LifeCycle('open', lastedMs);
+    this.openingShare = this.measureShare(held);
+  }
+
+  protected judgeEnd(_held: S): Finding {
+    return this.hasStopped(WINDOW_MS) ? 'usual' : 'trouble';
+  }
+
+  protected get isPaused(): boolean {
+    return this.measureShare(this.latest) <= Math.min(this.openingShare / 3, this.leastShare / 2);
+  }
+
+  private judge(held: S, pauseMs: number): Finding {
+    const heldShare = this.measureShare(held);
+    if (heldShare < this.leastShare) return this.judgeSmall(held);
+    // A burst that has harmed users is trouble all the same, and must not be learned.
+    if (this.hasStopped(pauseMs)) return heldShare >= ORDINARY_SHARE ? 'explained' : 'usual';
+    const weighed = this.weigh(held);
+    if (typeof weighed === 'string') return weighed;
+    const { lost: count, share } = this.describe(held);
+    const measure = { count, share, ms: held.ms };
+    if (this.isPaused || !weighed.some((own) => isLoss(this.form, { ...measure, ...own }))) return 'doubtful';
+    this.openingShare = share;
+    return 'trouble';
+  }
+
+  protected judgeSmall(_held: S): Finding {
+    return 'usual';
+  }
+
+  private noteBurst(pauseMs: number): void {
+    this.endingPauseMs = Math.max(this.endingPauseMs, 2 * pauseMs);
+    this.isInBursts = true;
+  }
+
+  /** Also updates the share. */
+  private hasStopped(pauseMs: number): boolean {
+    const { latest } = this;
+    if (!this.isPaused) this.share = this.measurePresentShare(latest);
+    const { total } = this.plateau;
+    const { count, failed } = this.tally(total);
+    const goodMin = Math.max(FAILURES_MIN, Math.min(PLATEAU.count / 2, FAILURES_MIN / this.openingShare));
+    const leastMs = Math.max(pauseMs, Math.min(PLATEAU.ms, this.endingPauseMs));
+    return this.isPaused && total.ms >= leastMs && count - failed >= goodMin;
+  }
+
+  /** An outage is never accepted as usual, and a loss that harms users only after a day. */
+  private acceptedAfterMs(held: S): number {
+    if (!this.isOpen || this.share >= OUTAGE_SHARE) return Infinity;
+    const harmsUsers = Math.max(this.share, this.measureShare(held)) >= ORDINARY_SHARE;
+    return harmsUsers && this.isLearned ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS;
+  }
+
+  private release(): void {
+    this.held = undefined;
+    this.openingShare = Infinity;
+    this.share = this.endingPauseMs = 0;
+    this.isInBursts = false;
+    this.clients?.forgetLoss();
+  }
+}
