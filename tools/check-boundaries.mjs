@@ -116,7 +116,7 @@ const projects = Object.entries(graph.nodes)
 if (projects.length < 10) problem(`the graph holds ${projects.length} projects only: analysis is broken`);
 
 const reportTexts = textExportsOf(parsed(join(root, 'libs', 'cores', 'reports', 'src', 'index.ts')));
-if (reportTexts.length === 0) problem('@muster/reports exports nothing from text/: analysis is broken');
+if (reportTexts.length === 0) problem('@muster/reports exports no last words: analysis is broken');
 
 const byName = new Map(projects.map((project) => [project.name, project]));
 const versions = new Map();

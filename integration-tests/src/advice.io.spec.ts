@@ -1,5 +1,5 @@
 /** Each advised command is copied from every receiver's format, and run on a real server as an ordinary login. */
-import { COMMANDS } from '@muster/reports';
+import { COMMANDS } from '@muster/report-texts';
 import { testSuites } from '../testing/advice/suite.js';
 import { LONG_SUITES, QUICK_SUITES } from '../testing/advice/suites.js';
 

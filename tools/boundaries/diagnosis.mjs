@@ -26,9 +26,11 @@ const PROSE = /[a-z][.,:;]? | [a-z]/i;
 const folderOf = (file) => file.split('/')[0];
 const placeOf = (file) => (STAGES.includes(folderOf(file)) ? STAGES.indexOf(folderOf(file)) : STAGES.length);
 
-/** The names that an index exports from its folder `text`. */
+/** The names that the index of `@muster/reports` exports for the stored last words of processes. */
 export const textExportsOf = (index) =>
-  importsOf(index).flatMap(({ specifier, names }) => (specifier.startsWith('./text/') ? names : []));
+  importsOf(index).flatMap(({ specifier, names }) =>
+    /\/(?:last-words|handled|work-name)\.js$/.test(specifier) ? names : [],
+  );
 
 /** What a file of the product breaks, each with its line. `reportTexts`: the text functions of `@muster/reports`. */
 export function diagnosisFaultsIn(where, source, reportTexts) {
@@ -84,7 +86,8 @@ const textImports = (source, reportTexts) =>
       .filter((name) =>
         specifier === '@muster/explain'
           ? !/^is[A-Z]/.test(name)
-          : specifier === '@muster/reports' && (name === '*' || reportTexts.includes(name)),
+          : specifier === '@muster/report-texts' ||
+            (specifier === '@muster/reports' && (name === '*' || reportTexts.includes(name))),
       )
       .map((name) => [node, `must not import '${name}' of ${specifier}: sentences are built in text/`]),
   );

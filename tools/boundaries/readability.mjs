@@ -12,7 +12,7 @@ const COMPLEXITY_MAX = 20;
 const EMPTY_NAMES = ['one'];
 const OLDER_FOLDERS = new Set(JSON.parse(readFileSync(new URL('older-folders.json', import.meta.url), 'utf8')));
 /** The tests of these projects are checked too. */
-const DIAGNOSIS = /^libs\/cores\/(?:problems|reports|charts|counting)\//;
+const DIAGNOSIS = /^libs\/cores\/(?:problems|reports|report-texts|charts|counting)\//;
 
 const { SyntaxKind } = ts;
 const BRANCHES = new Set([

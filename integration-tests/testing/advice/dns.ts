@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatDnsPodsCommand, formatLookupCommand } from '@muster/reports';
+import { formatDnsPodsCommand, formatLookupCommand } from '@muster/report-texts';
 import { scratchFolder } from '@muster/test-cluster';
 import { eventually, freePort, programIn, TestAuthority, TestProcess } from '@muster/testing';
 import { afterTest, pasteIntoShell, type Suite } from './suite.js';

@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { formatDescribeTopicCommand, formatLeaderlessCommand, formatTopicAclsCommand } from '@muster/reports';
+import { formatDescribeTopicCommand, formatLeaderlessCommand, formatTopicAclsCommand } from '@muster/report-texts';
 import { scratchFolder } from '@muster/test-cluster';
 import { KafkaCluster, kafkaJars, SECURED_USERS, startSecuredKafka } from '@muster/test-servers';
 import { eventually } from '@muster/testing';

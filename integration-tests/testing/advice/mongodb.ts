@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { findDatabaseAdvice } from '@muster/reports';
+import { findDatabaseAdvice } from '@muster/report-texts';
 import { scratchFolder } from '@muster/test-cluster';
 import { OwnServer } from '@muster/test-servers';
 import { eventually, TestProcess, until } from '@muster/testing';

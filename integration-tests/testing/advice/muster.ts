@@ -1,4 +1,9 @@
-import { formatForgetCommand, formatRemovePeerCommand, formatResolveCommand, formatWhyCommand } from '@muster/reports';
+import {
+  formatForgetCommand,
+  formatRemovePeerCommand,
+  formatResolveCommand,
+  formatWhyCommand,
+} from '@muster/report-texts';
 import { CoordinatorGroup, programOf, SECRET } from '@muster/test-cluster';
 import { eventually } from '@muster/testing';
 import { pasteIntoShell, stopAfterTest, type Suite } from './suite.js';

@@ -1,4 +1,4 @@
-import { findDatabaseAdvice } from '@muster/reports';
+import { findDatabaseAdvice } from '@muster/report-texts';
 import { OwnServer } from '@muster/test-servers';
 import { eventually, until } from '@muster/testing';
 import { expectCertificateShown, issueCertificate } from './certificates.js';

@@ -1,4 +1,4 @@
-import { findDatabaseAdvice } from '@muster/reports';
+import { findDatabaseAdvice } from '@muster/report-texts';
 import { OwnPostgres } from '@muster/test-servers';
 import { eventually, until } from '@muster/testing';
 import { adviseOnError, type CommandLine, pasteSql, stopAfterTest, type Suite, typeInto } from './suite.js';

@@ -1,4 +1,4 @@
-import { findDatabaseAdvice } from '@muster/reports';
+import { findDatabaseAdvice } from '@muster/report-texts';
 import { OwnServer } from '@muster/test-servers';
 import { freePort } from '@muster/testing';
 import { adviseOnError, type CommandLine, paste, pasteIntoShell, stopAfterTest, type Suite } from './suite.js';

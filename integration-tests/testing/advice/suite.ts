@@ -6,7 +6,7 @@ import {
   findKnownError,
   findRuntimeAdvice,
   keepKnownCommands,
-} from '@muster/reports';
+} from '@muster/report-texts';
 import { TestProcess, until } from '@muster/testing';
 import { copyFromReceivers } from './receivers.js';
 

@@ -2,7 +2,8 @@
 import { TIMERS, type Timers } from '@muster/base';
 import type { ClusterDependencies, Why } from '@muster/contracts';
 import { aliasesOf, openKeys } from '@muster/problems';
-import { dependenciesOf, reportedOf, Reports, type TargetFacts, withPodLastWords } from '@muster/reports';
+import { dependenciesOf, reportedOf, withPodLastWords } from '@muster/report-texts';
+import { Reports, type TargetFacts } from '@muster/reports';
 import { SERVICE_CONFIG } from '@muster/service-host';
 import { Inject, Injectable } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';

@@ -1,6 +1,6 @@
 /** Tests how the diagnosis finds out which service or server is behind an address. */
 import { findProblem } from '@muster/explain';
-import { dependenciesOf } from '@muster/reports';
+import { dependenciesOf } from '@muster/report-texts';
 import { aliasesOf, edited } from '../src/index.js';
 import { type Call, failures, NetworkedWorld } from '../testing/networked-world.js';
 import { CRASH, SILENCE } from '../testing/world.js';

@@ -1,4 +1,4 @@
-import { dependenciesOf } from '@muster/reports';
+import { dependenciesOf } from '@muster/report-texts';
 import { AnsweringWorld, type Rates } from '../testing/answering-world.js';
 
 const PROVIDER = 'https://pay.example:443';

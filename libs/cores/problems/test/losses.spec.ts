@@ -1,5 +1,6 @@
 /** Tests crashes whose reason Kubernetes reports two seconds after the member is found to be down. */
-import { PodLookups, reportedOf } from '@muster/reports';
+import { reportedOf } from '@muster/report-texts';
+import { PodLookups } from '@muster/reports';
 import { CRASH, T0, World } from '../testing/world.js';
 
 const OOM =

@@ -4,7 +4,7 @@
  * @slow
  */
 import type { Failures, Results } from '@muster/contracts';
-import { dependenciesOf } from '@muster/reports';
+import { dependenciesOf } from '@muster/report-texts';
 import { CRASH, groupIn, World } from '../testing/world.js';
 
 const [DB, PATTERN, HANDLER] = ['mongodb://db:27017', 'msg-dest://abc123', 'handler Stock.reserve'];

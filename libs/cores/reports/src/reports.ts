@@ -7,14 +7,14 @@ import type { Beat, ExitReport, RunReport } from '@muster/contracts';
 import { LimitLedger, withLastWords } from '@muster/explain';
 import { type Command, isOwnMember, type SingleCommand } from '@muster/membership';
 import { Baselines } from './baselines/baselines.js';
-import { CrashSeries } from './crash-series.js';
-import { Deployments } from './deployments.js';
+import { CrashSeries } from './processes/crash-series.js';
+import { Deployments } from './releases/deployments.js';
 import { isGoodRun } from './jobs/program.js';
 import { Coverage } from './partitions/coverage.js';
 import type { Seats } from './partitions/seats.js';
-import type { PodFacts } from './pod.js';
-import type { PodEnd, PodProcess } from './pod-lookups.js';
-import { LOOP_FROM } from './policy.js';
+import type { PodFacts } from './processes/pod.js';
+import type { PodEnd, PodProcess } from './processes/pod-lookups.js';
+import { LOOP_FROM } from './policy/index.js';
 import {
   buildReport,
   createReceived,
@@ -22,9 +22,9 @@ import {
   updateFigures,
   updateRecentWork,
   updateState,
-} from './received.js';
-import { readExitTags } from './starts.js';
-import { addPodToLastWords, formatEnding, inferLastWords } from './text/endings.js';
+} from './processes/received.js';
+import { readExitTags } from './releases/starts.js';
+import { addPodToLastWords, formatEnding, inferLastWords } from './processes/last-words.js';
 import type { Process, ProcessStatus, ReportsView } from './view.js';
 
 export interface PodReport extends Process {

@@ -13,18 +13,18 @@ import type {
   Usage,
   Waiting,
 } from '@muster/contracts';
-import type { Member } from './addresses.js';
+import type { Member } from './targets/addresses.js';
 import type { BaselinesView } from './baselines/baselines.js';
-import type { CallJumps } from './call-jumps.js';
-import type { DeploymentsView } from './deployments.js';
-import type { Durations } from './durations.js';
-import type { Observation } from './observation.js';
+import type { CallJumps } from './processes/call-jumps.js';
+import type { DeploymentsView } from './releases/deployments.js';
+import type { Durations } from './processes/durations.js';
+import type { Observation } from './processes/observation.js';
 import type { CoverageView } from './partitions/coverage.js';
 import type { Seats } from './partitions/seats.js';
-import type { PodFacts } from './pod.js';
-import type { RecentChangesView } from './recent-changes.js';
-import type { ReleaseRecords, Rollout } from './rollouts.js';
-import type { Start, StartsView } from './starts.js';
+import type { PodFacts } from './processes/pod.js';
+import type { RecentChangesView } from './releases/recent-changes.js';
+import type { ReleaseRecords, Rollout } from './releases/rollouts.js';
+import type { Start, StartsView } from './releases/starts.js';
 import type { Tally } from './learning/chance.js';
 
 /** A report holds what one process has most recently said about its requests, messages, jobs and outgoing calls. */

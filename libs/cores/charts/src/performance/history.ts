@@ -4,9 +4,9 @@
  */
 import type { Beat, ErrorKind, Failures, Performance, RolloutMark } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
+import { formatFailure } from '@muster/report-texts';
 import {
   buildDependencyKey,
-  formatFailure,
   formatTargetName,
   type Increment,
   type Member,

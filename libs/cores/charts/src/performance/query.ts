@@ -3,10 +3,9 @@
  * slot that they read, so that the caller can let other work run during a long query.
  */
 import type { ErrorKind, Performance, PerformanceRow } from '@muster/contracts';
+import { describeDependencyGaps, describeServiceGaps } from '@muster/report-texts';
 import {
   createResolver,
-  describeDependencyGaps,
-  describeServiceGaps,
   formatTargetName,
   HISTOGRAM_ROUND_MS,
   type Member,

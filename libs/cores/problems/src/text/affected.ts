@@ -1,14 +1,8 @@
 /** Says how each affected service or group suffers, and which evidence ties it to the cause. */
 import type { Affected } from '@muster/contracts';
 import { capital, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
-import {
-  findLargestGroup,
-  formatFailure,
-  isConnections,
-  isInTotals,
-  chooseCallNouns,
-  findCommonestFailure,
-} from '@muster/reports';
+import { formatFailure, chooseCallNouns } from '@muster/report-texts';
+import { findLargestGroup, isConnections, isInTotals, findCommonestFailure } from '@muster/reports';
 import type { Victim } from '../incidents/incidents.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
 import { truncate, TITLE_LENGTH_MAX } from '../input/limits.js';

@@ -3,7 +3,8 @@
  * time, because nothing shows that one of them is the cause. Releases are left to `mentionRollout`.
  */
 import { formatNames, plain } from '@muster/explain';
-import { AT_ONSET, formatFailure, formatTargetName, WINDOW_MS } from '@muster/reports';
+import { formatFailure } from '@muster/report-texts';
+import { AT_ONSET, formatTargetName, WINDOW_MS } from '@muster/reports';
 import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
 import { findRolloutAtOnset } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';

@@ -1,13 +1,8 @@
 /** Says what was deployed before a problem, and what differs from the earlier processes. These texts blame nothing. */
 import type { TimelineEntry } from '@muster/contracts';
 import { capital, formatSeconds } from '@muster/explain';
-import {
-  describeEnvironmentDifferences,
-  formatVersions,
-  RECENT_DEPLOYMENT_MS,
-  SINCE_START_MS,
-  describeTargetDifferences,
-} from '@muster/reports';
+import { describeEnvironmentDifferences, formatVersions, describeTargetDifferences } from '@muster/report-texts';
+import { RECENT_DEPLOYMENT_MS, SINCE_START_MS } from '@muster/reports';
 import { type Facts, convertToUnixMs } from '../input/facts.js';
 import { truncate, TITLE_LENGTH_MAX } from '../input/limits.js';
 import { filterByKind } from '../symptoms/symptom.js';

@@ -3,7 +3,7 @@
  */
 import type { TimelineEntry } from '@muster/contracts';
 import { formatCount, formatNames, formatNumber, plain, shortenAdvice } from '@muster/explain';
-import { keepKnownCommands } from '@muster/reports';
+import { keepKnownCommands } from '@muster/report-texts';
 import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
 import { truncate, REASON_LENGTH_MAX, TITLE_LENGTH_MAX } from '../input/limits.js';
 import { hasPartialCounts } from '../input/observation.js';

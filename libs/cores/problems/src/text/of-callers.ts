@@ -1,6 +1,6 @@
 /** Words the causes in which a service's own process or settings make its calls and its work wait. */
 import { formatMean, formatMs, formatNames } from '@muster/explain';
-import { chooseCallNouns, formatTargetSummary } from '@muster/reports';
+import { chooseCallNouns, formatTargetSummary } from '@muster/report-texts';
 import type { CallerCause } from '../links/cause.js';
 import { groupByRoute } from '../links/own-work.js';
 import { filterByKind } from '../symptoms/symptom.js';

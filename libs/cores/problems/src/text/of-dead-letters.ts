@@ -1,6 +1,7 @@
 /** Words the records that a handler passes on to another topic after an error. */
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
-import { formatFailure, formatWork } from '@muster/reports';
+import { formatFailure } from '@muster/report-texts';
+import { formatWork } from '@muster/reports';
 import type { Facts } from '../input/facts.js';
 import { isAnyBlindTo } from '../input/observation.js';
 import type { DeadLettersSymptom } from '../symptoms/loss.js';

@@ -12,14 +12,12 @@ import {
 } from '@muster/explain';
 import {
   formatForgetCommand,
-  formatNearLimit,
-  formatPod,
   formatPodSentence,
   formatRemovePeerCommand,
   formatWhyCommand,
-  sumBy,
   withPodLastWords,
-} from '@muster/reports';
+} from '@muster/report-texts';
+import { formatNearLimit, formatPod, sumBy } from '@muster/reports';
 import { type Facts, convertToUnixMs, type Watched } from '../input/facts.js';
 import { readLastWords, readLossKind, wasRestarted } from '../input/prose.js';
 import type { CauseOf, MemberKind } from '../links/cause.js';

@@ -1,6 +1,7 @@
 /** Words a scheduled job that has missed its time. */
 import { TimeZone } from '@muster/explain';
-import { formatResolveCommand, formatWork } from '@muster/reports';
+import { formatResolveCommand } from '@muster/report-texts';
+import { formatWork } from '@muster/reports';
 import type { MissedSymptom } from '../symptoms/symptom.js';
 import type { Wording } from './words.js';
 

@@ -1,6 +1,7 @@
 /** Words calls that fail more often than usual, to one target or to external hosts. */
 import { formatCount, formatShare } from '@muster/explain';
-import { computeTallyShare, formatFailure, chooseCallNouns, findCommonestFailure } from '@muster/reports';
+import { formatFailure, chooseCallNouns } from '@muster/report-texts';
+import { computeTallyShare, findCommonestFailure } from '@muster/reports';
 import { groupByRoute } from '../links/own-work.js';
 import { filterByKind } from '../symptoms/symptom.js';
 import { formatRoutes } from './of-work.js';

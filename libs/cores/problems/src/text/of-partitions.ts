@@ -1,9 +1,9 @@
 /** Words the causes in which messages reach no member: partitions that no member holds, and topics that none reads. */
 import { capital, formatCount, formatNames, formatNumber, plain } from '@muster/explain';
+import { formatTargetSummary } from '@muster/report-texts';
 import {
   countFailuresOrStreak,
   findCommonestFailure,
-  formatTargetSummary,
   listCallingServices,
   sumBy,
   type TopicGap,

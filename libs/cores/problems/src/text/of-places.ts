@@ -1,6 +1,6 @@
 /** Words the causes in which members of several services fail together: in a zone, on a host, or in one check. */
 import { briefly, formatCount, formatNames, formatNumber } from '@muster/explain';
-import { withPodLastWords } from '@muster/reports';
+import { withPodLastWords } from '@muster/report-texts';
 import { listServiceNames, type Watched } from '../input/facts.js';
 import { isBack, readLastWords } from '../input/prose.js';
 import { isLostSilently } from '../links/by-place.js';

@@ -1,6 +1,6 @@
 /** Words the failed runs of a program that is meant to end. */
 import { formatNumber } from '@muster/explain';
-import { formatResolveCommand } from '@muster/reports';
+import { formatResolveCommand } from '@muster/report-texts';
 import type { RunSymptom } from '../symptoms/symptom.js';
 import { quoteStored } from './phrases.js';
 import type { Wording } from './words.js';

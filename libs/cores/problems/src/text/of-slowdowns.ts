@@ -1,6 +1,7 @@
 /** Words a slowdown, according to the source that the verdict has found for it. */
 import { asSentence, formatCount, formatMs, formatNames } from '@muster/explain';
-import { findDatabaseAdvice, chooseCallNouns, formatCallsBetween, type Rollout, sumBy } from '@muster/reports';
+import { findDatabaseAdvice, chooseCallNouns, formatCallsBetween } from '@muster/report-texts';
+import { type Rollout, sumBy } from '@muster/reports';
 import { type Facts, extractKeyName, listServiceNames } from '../input/facts.js';
 import { divideOrZero, type Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';

@@ -2,13 +2,11 @@
 import type { Failures } from '@muster/contracts';
 import { asSentence, formatCount, formatNames } from '@muster/explain';
 import { namespaceIn } from '@muster/membership';
+import { formatDnsPodsCommand, formatFailure, formatLookupCommand } from '@muster/report-texts';
 import {
   addressIn,
   type Calls,
   classifyFailure,
-  formatDnsPodsCommand,
-  formatFailure,
-  formatLookupCommand,
   stripPort,
   listCallingServices,
   sumBy,

@@ -1,12 +1,12 @@
 /** Words the requests, messages and jobs that fail in their own service. */
 import type { FailureClass, Failures } from '@muster/contracts';
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
+import { formatFailure } from '@muster/report-texts';
 import {
   ALL_ROUTES,
   classifyFailure,
   computeTallyShare,
   countFailuresOrStreak,
-  formatFailure,
   formatWork,
   HANDFUL,
   haveOtherShares,

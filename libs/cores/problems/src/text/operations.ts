@@ -2,15 +2,8 @@
  * Says which operation, route or caller is behind a problem, such as a slow query or a route that holds connections.
  */
 import { formatCount, formatMs, formatNames, formatNumber, formatSeconds, formatShare } from '@muster/explain';
-import {
-  type Calls,
-  findDatabaseAdvice,
-  formatWork,
-  chooseCallNouns,
-  listCallingServices,
-  sumBy,
-  type Target,
-} from '@muster/reports';
+import { findDatabaseAdvice, chooseCallNouns } from '@muster/report-texts';
+import { type Calls, formatWork, listCallingServices, sumBy, type Target } from '@muster/reports';
 import type { Facts, Watched } from '../input/facts.js';
 import { computeMeanDurationMs, divideOrZero } from '../links/added-time.js';
 import {

@@ -1,5 +1,5 @@
 /** Words what depends on the runtime of members, and on what they cannot see. */
-import { findRuntimeAdvice, type RuntimeAdvice } from '@muster/reports';
+import { findRuntimeAdvice, type RuntimeAdvice } from '@muster/report-texts';
 import type { Facts, Watched } from '../input/facts.js';
 import type { Service } from '../topology/topology.js';
 import { joinSentences } from './phrases.js';

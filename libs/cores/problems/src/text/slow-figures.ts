@@ -1,6 +1,7 @@
 /** Formats the figures of a slowdown, each beside its usual value. */
 import { asSentence, formatMs, formatNames, formatShare } from '@muster/explain';
-import { exceededMs, formatWork, LEVELS, chooseCallNouns, type Totals } from '@muster/reports';
+import { chooseCallNouns } from '@muster/report-texts';
+import { exceededMs, formatWork, LEVELS, type Totals } from '@muster/reports';
 import { type Comparison, computeMeanDurationMs, divideOrZero, type Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';
 import { joinSentences, listNodeIds } from './phrases.js';

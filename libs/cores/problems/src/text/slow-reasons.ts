@@ -1,6 +1,6 @@
 /** Says why a service itself is slow: because of how it calls a target, or because of its process. */
 import { formatMean, formatMs } from '@muster/explain';
-import { chooseCallNouns, type RuntimeAdvice } from '@muster/reports';
+import { chooseCallNouns, type RuntimeAdvice } from '@muster/report-texts';
 import type { Facts } from '../input/facts.js';
 import { computeGrowth, divideOrZero, computeWorkRate, type Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';

@@ -5,10 +5,10 @@
  * them in the field `cause`. They must therefore stay as they are when messages are reworded.
  */
 import { formatNames, formatZone, plain } from '@muster/explain';
+import { chooseCallNouns } from '@muster/report-texts';
 import {
   type Address,
   formatAddressName,
-  chooseCallNouns,
   type Destination,
   findProductName,
   type Rollout,

@@ -1,5 +1,5 @@
 import type { Beat } from '@muster/contracts';
-import type { StoredFlows } from '../flows/service-flows.js';
+import type { StoredFlows } from '../ledger/flows/service-flows.js';
 import { Baselines, STOPPED_WITHOUT_SERIES_MAX } from './baselines.js';
 import { noTotals } from './totals.js';
 

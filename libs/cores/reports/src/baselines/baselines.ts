@@ -6,14 +6,14 @@
 import type { Beat, Histogram, Results, Usage } from '@muster/contracts';
 import type { Refuse } from '@muster/explain';
 import { releaseIn } from '@muster/membership';
-import type { StoredErrorSeries } from '../caught-errors/error-series.js';
-import type { StoredFlows } from '../flows/service-flows.js';
+import type { StoredErrorSeries } from '../ledger/caught-errors/error-series.js';
+import type { StoredFlows } from '../ledger/flows/service-flows.js';
 import type { StoredJob } from '../jobs/job.js';
 import type { ServicePrograms, StoredPrograms } from '../jobs/service-programs.js';
 import { type Ended, Ledger, type StoredLedger } from '../ledger/ledger.js';
 import { OTHER_TARGETS, ServiceLedger, type StoredServiceLedger } from '../ledger/service-ledger.js';
-import { CLEAR_SHARE, HISTOGRAM_ROUND_MS, LOAD_SAMPLE, REPORT_FRESH_MS } from '../policy.js';
-import { computeAgeMs } from '../starts.js';
+import { CLEAR_SHARE, HISTOGRAM_ROUND_MS, LOAD_SAMPLE, REPORT_FRESH_MS } from '../policy/index.js';
+import { computeAgeMs } from '../releases/starts.js';
 import { Series } from './series.js';
 import { findReplaced, WaitingSeries } from './series-limit.js';
 import { ServiceBaselines, SLOWDOWNS_TAG } from './service-baselines.js';

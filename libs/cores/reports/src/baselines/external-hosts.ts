@@ -3,9 +3,9 @@
  * service takes from its data, such as the webhooks of customers. Dependencies are the few hosts that the service
  * needs for its work.
  */
-import { addressIn, isPrivateIp, isPrivateName } from '../addresses.js';
-import { sumBy } from '../failing.js';
-import { ALONE_FROM, CLEAR_SHARE, EXTERNAL_HOSTS_MIN } from '../policy.js';
+import { addressIn, isPrivateIp, isPrivateName } from '../targets/addresses.js';
+import { sumBy } from '../ledger/window.js';
+import { ALONE_FROM, CLEAR_SHARE, EXTERNAL_HOSTS_MIN } from '../policy/index.js';
 import type { Series } from './series.js';
 
 /** A pod's address that has not been called for this long is taken to be gone, because a balancer uses all its pods. */

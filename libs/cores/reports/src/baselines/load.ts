@@ -3,7 +3,7 @@
  * of all its processes.
  */
 import { computeKeptShare } from '../learning/fading-sum.js';
-import { GROWN_TIMES, HALF_LIFE_MS, LOAD_SAMPLE, PEAK_WEIGHT, SLOW_INTERVALS } from '../policy.js';
+import { GROWN_TIMES, HALF_LIFE_MS, LOAD_SAMPLE, PEAK_WEIGHT, SLOW_INTERVALS } from '../policy/index.js';
 import type { Sample } from './slow-periods.js';
 import { learn, noTotals, sumTotals, type Totals } from './totals.js';
 

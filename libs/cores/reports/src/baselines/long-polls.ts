@@ -1,7 +1,7 @@
 /** This file recognizes routes that wait for events on purpose, so that such long polls are not reported as slow. */
-import { sumBy } from '../failing.js';
-import { LONG_POLL_FROM_MS } from '../policy.js';
-import { isHandler, isJob } from '../routes.js';
+import { sumBy } from '../ledger/window.js';
+import { LONG_POLL_FROM_MS } from '../policy/index.js';
+import { isHandler, isJob } from '../ledger/routes.js';
 import { computeConcurrency } from './load.js';
 import type { SlowWork } from './series.js';
 import type { Totals } from './totals.js';

@@ -3,7 +3,7 @@
  * long been unused gives way to any other. One that is in use gives way only to a series that is far busier.
  */
 import type { Histogram } from '@muster/contracts';
-import { SERIES_UNUSED_MS } from '../policy.js';
+import { SERIES_UNUSED_MS } from '../policy/index.js';
 import type { Series } from './series.js';
 import { computeIncrease, countEnded } from './totals.js';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
-import { BUCKETS } from '../durations.js';
-import { ACCEPTED_AFTER_MS } from '../policy.js';
+import { BUCKETS } from '../processes/durations.js';
+import { ACCEPTED_AFTER_MS } from '../policy/index.js';
 import { Series } from './series.js';
 import { ServiceBaselines } from './service-baselines.js';
 import type { Source } from './slow-periods.js';

@@ -21,8 +21,8 @@ import {
   SLOW_LASTING_MS,
   SLOW_WINDOW,
   WARM_MS,
-} from '../policy.js';
-import { isJob, isRequest, isTarget } from '../routes.js';
+} from '../policy/index.js';
+import { isJob, isRequest, isTarget } from '../ledger/routes.js';
 import {
   addMargins,
   areMostQuickAgain,

@@ -3,8 +3,8 @@
  * are slow. Every coordinator keeps these baselines, so that a new leader does not have to learn them first.
  */
 import type { LimitName } from '@muster/explain';
-import { ServiceErrors } from '../caught-errors/service-errors.js';
-import { ServiceFlows } from '../flows/service-flows.js';
+import { ServiceErrors } from '../ledger/caught-errors/service-errors.js';
+import { ServiceFlows } from '../ledger/flows/service-flows.js';
 import { ServiceJobs } from '../jobs/service-jobs.js';
 import { ServicePrograms } from '../jobs/service-programs.js';
 import { ServiceLedger } from '../ledger/service-ledger.js';
@@ -16,7 +16,7 @@ import {
   REPORT_FRESH_MS,
   SLOW_FROM,
   SLOW_INTERVALS,
-} from '../policy.js';
+} from '../policy/index.js';
 import { detectExternalHosts, type IsExternal } from './external-hosts.js';
 import { Load } from './load.js';
 import { isLongPoll } from './long-polls.js';

@@ -3,8 +3,8 @@
  * requests in each sample that exceed a limit, and groups the samples into intervals of ten seconds. The slow period is
  * the run of slow intervals that ends with the newest sample.
  */
-import { sumBy } from '../failing.js';
-import { EASED_TIMES, HANDFUL, LEVELS, SLOW_COUNT, SLOW_INTERVALS, SLOW_UNTIL } from '../policy.js';
+import { sumBy } from '../ledger/window.js';
+import { EASED_TIMES, HANDFUL, LEVELS, SLOW_COUNT, SLOW_INTERVALS, SLOW_UNTIL } from '../policy/index.js';
 import { countAbove, exceededMs, type Totals } from './totals.js';
 
 /** A level says which share of the requests must be slow: half of them, the slowest 10%, or the slowest 1%. */

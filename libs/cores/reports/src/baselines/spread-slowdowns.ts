@@ -3,7 +3,7 @@
  * slowdown by itself. Each request is compared with the baseline of its own route, and the slow requests of all routes
  * are then counted together: first for the whole service, and then for each member.
  */
-import { CLEAR_SHARE, SLOW_WINDOW } from '../policy.js';
+import { CLEAR_SHARE, SLOW_WINDOW } from '../policy/index.js';
 import type { Load } from './load.js';
 import type { Detection, Series } from './series.js';
 import {

@@ -3,8 +3,8 @@
  * arithmetic on those sums.
  */
 import type { CallReport, Histogram, Usage } from '@muster/contracts';
-import { BUCKETS } from '../durations.js';
-import { WINDOW_MS } from '../failing.js';
+import { BUCKETS } from '../processes/durations.js';
+import { WINDOW_MS } from '../ledger/window.js';
 
 /**
  * These fields of `Totals` mean the same as in the contracts. The additional field `spanMs` is the time that the totals

@@ -5,7 +5,7 @@
 import type { JobReport, JobStatus } from '@muster/contracts';
 import { type Finding, LifeCycle } from '../learning/life-cycle.js';
 import type { Loss } from '../ledger/loss.js';
-import { JOB_CATCH_UP_MS, JOB_LATE, JOB_REGULAR_MS, JOB_UNSEEN_MS, SAME_RUN_MS } from '../policy.js';
+import { JOB_CATCH_UP_MS, JOB_LATE, JOB_REGULAR_MS, JOB_UNSEEN_MS, SAME_RUN_MS } from '../policy/index.js';
 import { LearnedSchedule, type StoredSchedule } from './learned-schedule.js';
 
 /** The runs of a job are absent. The loss began when the first of them was due. */

@@ -2,7 +2,7 @@
  * This file learns when a job without a declared schedule runs, and says by when its next run should have started. It
  * errs on the late side, and expects nothing of a job whose runs follow no pattern.
  */
-import { JOB_CALENDAR, JOB_FITTING_SHARE, JOB_RHYTHM } from '../policy.js';
+import { JOB_CALENDAR, JOB_FITTING_SHARE, JOB_RHYTHM } from '../policy/index.js';
 
 const WEEK_MS = 7 * 86_400_000;
 /** A run may come this much earlier or later than in another week. */

@@ -4,7 +4,7 @@
  */
 import type { JobReport, JobStatus, RunReport } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
-import { type PodProcess, readBootUnixMs } from '../pod-lookups.js';
+import { type PodProcess, readBootUnixMs } from '../processes/pod-lookups.js';
 import {
   JOB_KEPT_MS,
   PROGRAM_MISSED_MS,
@@ -13,8 +13,8 @@ import {
   RUN_FAILURE_KEPT_MS,
   RUN_RETRY,
   RUN_SILENT_MS,
-} from '../policy.js';
-import { addPodToLastWords, formatEnding, SILENT_RUN } from '../text/endings.js';
+} from '../policy/index.js';
+import { addPodToLastWords, formatEnding, SILENT_RUN } from '../processes/last-words.js';
 import { Job, type MissedJob, type StoredJob } from './job.js';
 
 /** These runs of a program have failed in a row. */

@@ -3,7 +3,7 @@
  * neither a service that is down nor a release without the job misses a run.
  */
 import type { JobReport, JobStatus } from '@muster/contracts';
-import { JOB_KEPT_MS, JOB_REMOVED_MS, JOB_UNSEEN_MS } from '../policy.js';
+import { JOB_KEPT_MS, JOB_REMOVED_MS, JOB_UNSEEN_MS } from '../policy/index.js';
 import { Job, type MissedJob, type StoredJob } from './job.js';
 
 /** Further jobs of a service are not watched. */

@@ -3,7 +3,7 @@
  * process that fails before it listens may as well be a server that crashes at its start.
  */
 import type { Beat, ExitReport, JobStatus, RunReport } from '@muster/contracts';
-import { computeAgeMs } from '../starts.js';
+import { computeAgeMs } from '../releases/starts.js';
 import type { MissedJob } from './job.js';
 import { type FailedProgram, isCertainJob, Program, type StoredProgram } from './program.js';
 

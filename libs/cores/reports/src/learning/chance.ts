@@ -10,7 +10,7 @@ import {
   SHARE_CHANGED_FROM,
   TRAFFIC_DRIFT,
   UNLIKELY,
-} from '../policy.js';
+} from '../policy/index.js';
 
 export interface Tally {
   readonly count: number;

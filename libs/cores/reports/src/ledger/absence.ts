@@ -2,11 +2,11 @@
  * This file decides whether the work of a series is absent. It serves routes, topics and whole services alike. Its
  * caller says how much work it expects, and whether something harmless explains that the work is missing.
  */
-import { WINDOW_MS } from '../failing.js';
+import { WINDOW_MS } from './window.js';
 import { hasVanished, isFarBelow } from '../learning/chance.js';
 import { addFading } from '../learning/fading-sum.js';
 import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
-import { HANDFUL } from '../policy.js';
+import { HANDFUL } from '../policy/index.js';
 import type { Form, Loss } from './loss.js';
 import { findLeast, isLoss } from './table.js';
 

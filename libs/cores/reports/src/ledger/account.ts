@@ -3,7 +3,7 @@
  * holds work back from learning while more of it is lost than usual, and asks the table whether that is a loss. Each
  * form only says what it counts as lost, what is usual, and which evidence it has.
  */
-import { WINDOW_MS } from '../failing.js';
+import { WINDOW_MS } from './window.js';
 import { computeTallyShare, type Tally } from '../learning/chance.js';
 import { addFading } from '../learning/fading-sum.js';
 import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
@@ -18,7 +18,7 @@ import {
   REPLACED,
   SHARE_CHANGED_FROM,
   STOPPED,
-} from '../policy.js';
+} from '../policy/index.js';
 import type { HurtClients } from './hurt-clients.js';
 import type { Form, Loss } from './loss.js';
 import { Plateau, type Step } from './plateau.js';

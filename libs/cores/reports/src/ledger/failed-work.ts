@@ -4,7 +4,7 @@
  */
 import type { Failures } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
-import { type Figures, sumBy, WINDOW_MS } from '../failing.js';
+import { type Figures, sumBy, WINDOW_MS } from './window.js';
 import { compareShares, computeGrownShare, computeTallyShare, exceedsShare, type Tally } from '../learning/chance.js';
 import { addFading, computeKeptShare } from '../learning/fading-sum.js';
 import type { Finding } from '../learning/life-cycle.js';
@@ -19,7 +19,7 @@ import {
   RISE,
   SHARE_CHANGED_FROM,
   STOPPED,
-} from '../policy.js';
+} from '../policy/index.js';
 import { Account, type Weighed } from './account.js';
 import { LeadingError, type ReportedError } from './leading-error.js';
 import type { Loss } from './loss.js';

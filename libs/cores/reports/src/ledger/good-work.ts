@@ -16,7 +16,7 @@ import {
   SINCE_START_MS,
   STEADY,
   UNUSED,
-} from '../policy.js';
+} from '../policy/index.js';
 import { Absence, type AbsenceRules, type Arrivals } from './absence.js';
 import type { Circumstances, HurtClients } from './hurt-clients.js';
 import type { Loss } from './loss.js';

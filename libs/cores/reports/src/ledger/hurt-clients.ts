@@ -8,7 +8,7 @@
 import { ClientSketch } from '@muster/counting';
 import { computeTallyShare, type Tally } from '../learning/chance.js';
 import { addFading, computeKeptShare } from '../learning/fading-sum.js';
-import { CLEAR_SHARE, CLIENTS, HALF_LIFE_MS, HANDFUL, PERIOD, PLATEAU, RISE } from '../policy.js';
+import { CLEAR_SHARE, CLIENTS, HALF_LIFE_MS, HANDFUL, PERIOD, PLATEAU, RISE } from '../policy/index.js';
 import type { Clients, Form } from './loss.js';
 import type { Step } from './plateau.js';
 import { isLoss } from './table.js';

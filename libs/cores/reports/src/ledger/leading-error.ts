@@ -3,7 +3,7 @@
  * Moore. Each step that has failures votes once, so that neither a single other error nor a short burst wins.
  */
 import type { Failures } from '@muster/contracts';
-import { STOPPED } from '../policy.js';
+import { STOPPED } from '../policy/index.js';
 
 export interface ReportedError {
   readonly failures: Failures;

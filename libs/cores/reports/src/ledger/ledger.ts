@@ -2,10 +2,10 @@
  * This file is the ledger of one route, handler, job or target: the work that has arrived, and what has become of it.
  * It has an account for failures, and `good-work.ts` keeps the one for refusals and notices work that stays away.
  */
-import { type Figures, countFailuresOrStreak, sumBy, WINDOW_MS } from '../failing.js';
+import { type Figures, countFailuresOrStreak, sumBy, WINDOW_MS } from './window.js';
 import { computeMisfit, computeTallyShare, fallsShort, hasVanished, isFarBelow } from '../learning/chance.js';
-import { FAILURES_MIN, HANDFUL, LAST_FAILURE_MS, PERIOD, RETRIES } from '../policy.js';
-import { isJob, isRequest, isTarget } from '../routes.js';
+import { FAILURES_MIN, HANDFUL, LAST_FAILURE_MS, PERIOD, RETRIES } from '../policy/index.js';
+import { isJob, isRequest, isTarget } from './routes.js';
 import { FailedWork, type FailureRules, type Period, type StoredFailures } from './failed-work.js';
 import { type Company, GoodWork } from './good-work.js';
 import { HurtClients, type Losers, type UsualClients } from './hurt-clients.js';

@@ -2,10 +2,10 @@
  * This file keeps the work of a series since its share of lost work last changed. A fixed window cannot give the present
  * share: ten seconds have gaps and clusters by chance, and a longer window mixes the present with trouble that is over.
  */
-import { WINDOW_MS } from '../failing.js';
+import { WINDOW_MS } from './window.js';
 import { compareShares, computeTallyShare, findChange, sumTallies, type Tally } from '../learning/chance.js';
 import { addFading } from '../learning/fading-sum.js';
-import { PLATEAU } from '../policy.js';
+import { PLATEAU } from '../policy/index.js';
 
 /** A step counts the work that has ended in `ms` milliseconds. All its fields add up. */
 export type Step = Record<'ms', number>;

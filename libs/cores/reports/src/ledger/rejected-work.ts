@@ -2,10 +2,10 @@
  * This file is the account of redirects, refusals and error replies. They are a loss only if they have replaced good
  * work, which `replacement.ts` weighs, or if they hurt many clients. Otherwise they are those of additional requests.
  */
-import { WINDOW_MS } from '../failing.js';
+import { WINDOW_MS } from './window.js';
 import { computeDriftVariance, computeTallyShare, type Tally } from '../learning/chance.js';
 import type { Action, Finding } from '../learning/life-cycle.js';
-import { GROWN_TIMES, LAST_FAILURE_MS, PERIOD, PLATEAU, REPLACED, UNUSED } from '../policy.js';
+import { GROWN_TIMES, LAST_FAILURE_MS, PERIOD, PLATEAU, REPLACED, UNUSED } from '../policy/index.js';
 import { Account, type Weighed } from './account.js';
 import type { Loss } from './loss.js';
 import { type Replacement, weighReplacement } from './replacement.js';

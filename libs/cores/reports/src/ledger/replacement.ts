@@ -4,7 +4,7 @@
  * scanner do, the good work stays. Failures count with the good work here, because other rules report them.
  */
 import { compareShares, computeMisfit, hasVanished } from '../learning/chance.js';
-import { REPLACED, RISE, UNLIKELY } from '../policy.js';
+import { REPLACED, RISE, UNLIKELY } from '../policy/index.js';
 import { type AnswerCounts, type Answers, countEnded, type UsualAnswers } from './usual-answers.js';
 
 export interface Replacement {

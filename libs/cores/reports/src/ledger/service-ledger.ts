@@ -5,14 +5,13 @@
  */
 import type { Failures, Histogram, Results } from '@muster/contracts';
 import { ClientSketch } from '@muster/counting';
-import { WINDOW_MS } from '../failing.js';
+import { WINDOW_MS } from './window.js';
 import { computeKeptShare } from '../learning/fading-sum.js';
 import type { Company, GoodWork } from './good-work.js';
 import type { Rejection } from './rejected-work.js';
 import { Traffic, type TrafficState } from './traffic.js';
-import { FAILURES_MIN, OUTAGE_SHARE } from '../policy.js';
-import { findRouteStart, isInTotals, isRequest } from '../routes.js';
-import { ALL_ROUTES } from '../version-test.js';
+import { FAILURES_MIN, OUTAGE_SHARE } from '../policy/index.js';
+import { findRouteStart, isInTotals, isRequest } from './routes.js';
 import { FailedWork, type StoredFailures } from './failed-work.js';
 import { type Ended, Ledger, type StoredLedger } from './ledger.js';
 
@@ -76,7 +75,7 @@ export class ServiceLedger implements Company {
     private readonly series: ReadonlyMap<string, NamedLedger>,
     stored?: StoredServiceLedger,
   ) {
-    this.all = new Ledger(ALL_ROUTES, stored?.all);
+    this.all = new Ledger('', stored?.all);
     this.workedMs = stored?.all.answers?.ms ?? 0;
     this.traffic = new Traffic(stored && { ...stored.traffic, floors: [...stored.traffic.floors] });
     this.hosts = new FailedWork('failed', stored?.hosts, OUTAGE_SHARE);

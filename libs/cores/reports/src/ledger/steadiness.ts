@@ -3,7 +3,7 @@
  * reliable one is a loss. That of a campaign, a batch or a route for office hours is not.
  */
 import { computeKeptShare } from '../learning/fading-sum.js';
-import { DRY, HALF_LIFE_MS, LATELY, STEADY } from '../policy.js';
+import { DRY, HALF_LIFE_MS, LATELY, STEADY } from '../policy/index.js';
 import { type Answers, countEnded } from './usual-answers.js';
 
 export interface Steadiness {

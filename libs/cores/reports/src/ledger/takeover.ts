@@ -2,9 +2,9 @@
  * This file decides whether other routes of a service have taken over the work that one route has lost, as when clients
  * move to `/v2`. It compares what each route has done since a snapshot with what that route usually does.
  */
-import { sumBy } from '../failing.js';
+import { sumBy } from './window.js';
 import { computeMisfit } from '../learning/chance.js';
-import { REPLACED, TAKEOVER, UNUSED } from '../policy.js';
+import { REPLACED, TAKEOVER, UNUSED } from '../policy/index.js';
 
 export interface Sibling {
   /** Counts its good work since it was first seen. */

@@ -4,7 +4,7 @@
  * get only as many requests as the lowest floor of the last half hour, and of this time yesterday. So the start of a
  * night, and the end of a batch or a load test, are not reported.
  */
-import { STEADY } from '../policy.js';
+import { STEADY } from '../policy/index.js';
 import { Absence, type AbsenceRules } from './absence.js';
 import type { Loss } from './loss.js';
 import { findLeast } from './table.js';

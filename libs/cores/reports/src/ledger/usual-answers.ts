@@ -1,7 +1,7 @@
 /** This file learns how much work one route, handler or service usually gets, and how that work is answered. */
 import { computeTallyShare, hasVanished, type Tally } from '../learning/chance.js';
 import { computeKeptShare } from '../learning/fading-sum.js';
-import { HALF_LIFE_MS, LATELY, RATE_KNOWN_MS } from '../policy.js';
+import { HALF_LIFE_MS, LATELY, RATE_KNOWN_MS } from '../policy/index.js';
 import { Visits } from './visits.js';
 
 /**

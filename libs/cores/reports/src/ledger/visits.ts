@@ -2,7 +2,7 @@
  * This file learns how many requests of a series come together. Real clients come in visits, so a route that misses
  * twenty requests may only have missed two visitors. A test for missing work must count visits, and not requests.
  */
-import { PERIOD, VISITS } from '../policy.js';
+import { PERIOD, VISITS } from '../policy/index.js';
 
 export class Visits {
   private count = 0;

@@ -3,7 +3,7 @@
  * it takes the membership to tell a process that has ended from one whose heartbeats are lost.
  */
 import type { Refuse } from '@muster/explain';
-import { COVERAGE_LIMITS, DEPARTURE_MS_MIN, VACANT } from '../partition-policy.js';
+import { COVERAGE_LIMITS, DEPARTURE_MS_MIN, VACANT } from '../policy/partitions.js';
 import type { Holder } from './census.js';
 import { type Gap, GroupCoverage } from './group-coverage.js';
 import type { Seats } from './seats.js';

@@ -11,8 +11,8 @@ import {
   USUAL_RECORDS_MS,
   VACANT,
   WHOLE,
-} from '../partition-policy.js';
-import { HARM_ACCEPTED_AFTER_MS } from '../policy.js';
+} from '../policy/partitions.js';
+import { HARM_ACCEPTED_AFTER_MS } from '../policy/index.js';
 import { type Census, type Holder, takeCensus } from './census.js';
 
 export interface TopicGap {

@@ -1,6 +1,6 @@
 /** This file keeps what one process has last said of its Kafka consumers. Its consumers in one group form one seat. */
 import type { Assignment, Beat } from '@muster/contracts';
-import { ASSIGNMENT_FRESH_MS } from '../partition-policy.js';
+import { ASSIGNMENT_FRESH_MS } from '../policy/partitions.js';
 
 export interface SeatTopic {
   readonly held: readonly number[];
