@@ -1,5 +1,5 @@
 /** Simulates services of one member each. Their routes answer at given rates, and the members report that as agents do. */
-import type { Failures, Histogram, Results } from '@muster/contracts';
+import type { Failures, Histogram, HurtClients, Results } from '@muster/contracts';
 import { World } from './world.js';
 
 /** Maps each HTTP status to the number of answers per second that have this status. */
@@ -7,6 +7,10 @@ export type Rates = Record<number, number> & {
   failure?: Partial<Failures>;
   /** A failed call takes this long. All other calls take 1 ms. */
   failedMs?: number;
+  /** So many clients have lately been served. Without it, the member does not tell clients apart. */
+  served?: number | undefined;
+  /** The work that does not end well comes from so many clients in turn, and at most 128. */
+  hurt?: number | undefined;
 };
 
 /** The name for requests that reach no route. */
@@ -18,6 +22,7 @@ class Counter {
   private recent: { second: number; hasFailed: boolean }[] = [];
   private streak = { count: 0, from: 0 };
   private failedAt = 0;
+  private taken = { failed: 0, refused: 0 };
 
   add(status: number, second: number): void {
     const hasFailed = status >= 500;
@@ -40,9 +45,26 @@ class Counter {
       : { n, failures: { failed, streak, ...ages, class: 'remote', code: '500', ...failure } };
   }
 
-  histogram(of: string): Histogram {
+  /** Each client has a register of its own in the sketch. */
+  takeHurt(of: string, clientCount: number): HurtClients[] {
+    return (['failed', 'refused'] as const).flatMap((outcome) => {
+      const [from, n] = [this.taken[outcome], this.totals[outcome] - this.taken[outcome]];
+      const pairs = Array.from({ length: Math.min(n, clientCount) }, (_, at) => 32 * ((from + at) % clientCount) + 1);
+      const sketch = pairs
+        .map((pair) =>
+          Buffer.from([pair >> 4, pair << 4])
+            .toString('base64url')
+            .slice(0, 2),
+        )
+        .join('');
+      this.taken[outcome] += n;
+      return n === 0 ? [] : { of, outcome, n, sketch };
+    });
+  }
+
+  histogram(of: string, clients?: number): Histogram {
     const { count, ...rest } = this.totals;
-    return { of, from: 4, n: String(count), ms: count, ...rest, status: this.status };
+    return { of, from: 4, n: String(count), ms: count, ...rest, status: this.status, clients };
   }
 }
 
@@ -92,14 +114,20 @@ export class AnsweringWorld extends World {
 
   private resultsOf(service: string, seconds: number): Results {
     const totals = { count: 0, failed: 0, redirected: 0, refused: 0, unmatched: 0 };
-    const lists: Required<Pick<Results, 'routes' | 'calls' | 'durations'>> = { routes: [], calls: [], durations: [] };
-    for (const [name, { failure, failedMs = 1, ...rates }] of Object.entries(this.rates[service]!)) {
+    const lists: Required<Pick<Results, 'routes' | 'calls' | 'durations' | 'hurt'>> = {
+      routes: [],
+      calls: [],
+      durations: [],
+      hurt: [],
+    };
+    for (const [name, { failure, failedMs = 1, served, hurt, ...rates }] of Object.entries(this.rates[service]!)) {
       const counter = this.counters.get(service + name) ?? new Counter();
       this.counters.set(service + name, counter);
       this.arrive(counter, Object.entries(rates), seconds);
       const { n, failures } = counter.window(this.second, failure);
       if (name === NO_ROUTE) totals.unmatched = counter.totals.count;
-      else if (this.second % 5 < seconds) lists.durations.push(counter.histogram(name));
+      else if (this.second % 5 < seconds) lists.durations.push(counter.histogram(name, served));
+      if (hurt !== undefined) lists.hurt.push(...counter.takeHurt(name, hurt));
       const ms = 1 + ((failedMs - 1) * (failures?.failed ?? 0)) / Math.max(1, n);
       if (name.includes('://')) lists.calls.push({ to: name, n, ms, failures });
       else {

@@ -1,8 +1,13 @@
 /** Decides which losses of an incident are rated. One piece of work may show in several forms, and in several services. */
 import { sumBy } from '@muster/reports';
-import { isErrorOfHandler, type LossSymptom } from '../symptoms/loss.js';
+import { isErrorOfHandler, type LossSymptom, type WorkSymptom } from '../symptoms/loss.js';
 import { filterByKind, isOf, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
+
+const COUNTS: readonly ((work: readonly WorkSymptom[]) => number)[] = [
+  (work) => sumBy(work, ({ loss }) => loss.lost),
+  (work) => Math.max(0, ...work.map(({ sinceOnset }) => sinceOnset?.lost ?? 0)),
+];
 
 /**
  * Leaves out the losses of one service whose work another form counts. A record that is passed on is not lost with its
@@ -23,19 +28,20 @@ export function countOnce(losses: readonly LossSymptom[]): LossSymptom[] {
  */
 export function withClientsOfEntry(symptoms: readonly Symptom[], { topology }: Context): readonly Symptom[] {
   const failedByKey = Map.groupBy(filterByKind('failed', symptoms), ({ key }) => key);
-  const countLost = (key: string): number => sumBy(failedByKey.get(key) ?? [], ({ loss }) => loss.lost);
-  // This set grows during the loop, so that the count passes along a chain of calls.
-  const ofOneClient = new Set(
-    [...failedByKey.keys()].filter((key) => failedByKey.get(key)?.every(({ loss }) => loss.clients?.ofMany === 1)),
+  // The last seconds are counted at different moments, and the totals since the onset late, so either may agree.
+  const isAboutAsMuch = (work: readonly WorkSymptom[], ofCaller: readonly WorkSymptom[]): boolean =>
+    COUNTS.some((count) => count(work) > 0 && count(work) <= 2 * count(ofCaller));
+  // This map grows during the loop, so that the count passes along a chain of calls.
+  const ofOneClient = new Map(
+    [...failedByKey].filter(([, work]) => work.every(({ loss }) => loss.clients?.ofMany === 1)),
   );
-  for (const callerKey of ofOneClient)
-    for (const [key, [first]] of failedByKey)
+  for (const [callerKey, ofCaller] of ofOneClient)
+    for (const [key, work] of failedByKey)
       if (
-        first &&
-        topology.listUsualCallers(first.service).has(callerKey) &&
-        countLost(key) <= 2 * countLost(callerKey)
+        work.some(({ service }) => topology.listUsualCallers(service).has(callerKey)) &&
+        isAboutAsMuch(work, ofCaller)
       )
-        ofOneClient.add(key);
+        ofOneClient.set(key, work);
   return symptoms.map((symptom) =>
     symptom.form === 'failed' && ofOneClient.has(symptom.key) ? { ...symptom, isOnTop: true } : symptom,
   );

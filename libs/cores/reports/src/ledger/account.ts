@@ -167,7 +167,7 @@ export abstract class Account<S extends Step> {
   }
 
   /** An outage is never accepted as usual, and a loss that harms users only after a day. */
-  private acceptedAfterMs(held: S): number {
+  protected acceptedAfterMs(held: S): number {
     if (!this.isOpen || this.share >= OUTAGE_SHARE) return Infinity;
     const harmsUsers = Math.max(this.share, this.measureShare(held)) >= ORDINARY_SHARE;
     return harmsUsers && this.isLearned ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS;

@@ -66,8 +66,9 @@ export class HurtClients<S extends Step> {
   describe(lost: number, count: number): Clients | undefined {
     const { n, sketch } = addLosers(addLosers(undefined, this.ofLoss), this.early);
     const hurt = sketch.count;
-    // A series that serves nobody but the hurt clients exists for them, however many others its service has.
-    const served = Math.max(this.served, this.served > hurt ? (this.whole?.served ?? 0) : 0);
+    // A series that the hurt clients alone have used regularly exists for them, as a webhook does for its sender.
+    const isTheirs = this.served <= hurt && this.usual.count >= PERIOD.count;
+    const served = Math.max(this.served, isTheirs ? 0 : (this.whole?.served ?? 0));
     if (n === 0 || n < lost / 2 || Math.max(hurt, served) < HANDFUL) return undefined;
     // Only a few are put down to the usual errors, because a large number hides whether the others are few.
     const usualCount = (this.usual.clients * count) / Math.max(1, this.usual.count);

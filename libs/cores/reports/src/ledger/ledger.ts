@@ -3,7 +3,7 @@
  * It has an account for failures, and `good-work.ts` keeps the one for refusals and notices work that stays away.
  */
 import { type Figures, countFailuresOrStreak, sumBy, WINDOW_MS } from './window.js';
-import { computeMisfit, computeTallyShare, fallsShort, hasVanished, isFarBelow } from '../learning/chance.js';
+import { computeMisfit, computeTallyShare, fallsShort, isFarBelow } from '../learning/chance.js';
 import { FAILURES_MIN, HANDFUL, LAST_FAILURE_MS, PERIOD, RETRIES } from '../policy/index.js';
 import { isJob, isRequest, isTarget } from './routes.js';
 import { FailedWork, type FailureRules, type Period, type StoredFailures } from './failed-work.js';
@@ -103,7 +103,8 @@ export class Ledger implements FailureRules {
       sumBy(reports, ({ failures }) => countFailuresOrStreak(failures)),
       count,
     );
-    const isAlone = ms >= OF_FEW_CLIENTS.ms && hasVanished(count - failed, this.goodPerMs * ms);
+    const isAlone =
+      ms >= OF_FEW_CLIENTS.ms && this.goodWork?.usual.haveVisitsVanished(count - failed, this.goodPerMs * ms);
     return clients && (isAlone || !this.isOfRequests) ? { ...clients, ofMany: undefined } : clients;
   }
 
@@ -138,18 +139,14 @@ export class Ledger implements FailureRules {
     step.refused += refused;
   }
 
-  /** `whole` is the ledger of the service, if this series counts in it. */
-  noteServed(clientCount: number, whole?: Ledger): void {
-    const ofWhole = whole?.countClients();
-    for (const [at, clients] of this.countClients().entries()) {
-      clients.served = Math.max(clientCount, SERVED_KEPT * clients.served);
-      clients.whole = ofWhole?.[at];
-    }
+  noteServed(clientCount: number): void {
+    for (const clients of this.countClients()) clients.served = Math.max(clientCount, SERVED_KEPT * clients.served);
   }
 
-  /** `hasRoute` is false for requests that have reached no route. */
-  noteLosers(outcome: string, losers: Losers, hasRoute = true): void {
+  /** `whole` is the ledger of the service. `hasRoute` is false for requests that have reached no route. */
+  noteLosers(outcome: string, losers: Losers, whole: Ledger, hasRoute = true): void {
     const [failed, refused] = this.countClients();
+    if (failed && refused) failed.whole = refused.whole = whole.failures.clients;
     if (outcome === 'failed') failed?.note(losers);
     else if (outcome === 'refused' && hasRoute) refused?.note(losers);
     else if (!hasRoute || !this.goodWork?.usual.redirectsAreGood) refused?.noteWithoutWeight(losers);

@@ -127,7 +127,7 @@ export class ServiceLedger implements Company {
   takeHistogram({ name, ledger }: NamedLedger, ended: Ended, { status, clients }: Histogram): void {
     ledger.take(ended);
     if (clients !== undefined && isInTotals(name)) this.all.noteServed(clients);
-    if (clients !== undefined) ledger.noteServed(clients, isInTotals(name) ? this.all : undefined);
+    if (clients !== undefined) ledger.noteServed(clients);
     if (status === undefined || ended.redirected + ended.refused === 0) return;
     const { goodWork } = ledger;
     if (!isRedirection(status)) ledger.refusal = status;
@@ -157,8 +157,8 @@ export class ServiceLedger implements Company {
     for (const { to, failures } of calls) this.noteError(to, failures, nodeId);
     for (const { of, outcome, n, sketch } of hurt) {
       const losers = { n, sketch: ClientSketch.decode(sketch) };
-      this.series.get(of)?.ledger.noteLosers(outcome, losers);
-      if (isInTotals(of)) this.all.noteLosers(outcome, losers, of !== '');
+      this.series.get(of)?.ledger.noteLosers(outcome, losers, this.all);
+      if (isInTotals(of)) this.all.noteLosers(outcome, losers, this.all, of !== '');
     }
   }
 

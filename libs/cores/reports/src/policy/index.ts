@@ -117,7 +117,6 @@ export const EXTERNAL_HOSTS_MIN = 8;
  * - `knownMs`: an error that was a problem stays known for this long, which spans the replacement of its member.
  * - `onTopMs`: an error that hits only additional requests is watched for this long. Then the usual rate is stale.
  * - `refusalsMs`: the errors behind refusals are kept for this long, which is longer than refusals take to be noticed.
- * - `recent`: the present share of an error rests on this much time and work, so that one report does not move it.
  * - `pauseMs`: a pause in the work counts as this long at most, so that a rarely used route keeps what it has learned.
  */
 export const CAUGHT = {
@@ -127,7 +126,6 @@ export const CAUGHT = {
   knownMs: 120_000,
   onTopMs: 600_000,
   refusalsMs: 60_000,
-  recent: { ms: 30_000, count: 50 },
   pauseMs: 30_000,
 };
 

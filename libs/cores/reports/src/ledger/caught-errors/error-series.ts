@@ -4,6 +4,7 @@
  * ends without having become a problem, so that an incident never becomes the usual.
  */
 import type { CountedError, ErrorCount } from '@muster/contracts';
+import type { Tally } from '../../learning/chance.js';
 import { addFading, computeKeptShare } from '../../learning/fading-sum.js';
 import { CAUGHT, CLEAR_SHARE, HALF_LIFE_MS, RATE_KNOWN_MS } from '../../policy/index.js';
 import { isRequest } from '../routes.js';
@@ -97,46 +98,37 @@ export class ErrorSeries {
     const { episodes, load } = track;
     for (const [id, error] of errorsById) {
       if (episodes.has(id)) continue;
-      const episode = this.beginEpisode(id, error, track, nowMs - ms);
+      const episode = this.beginEpisode(id, error, track);
       if (episode === undefined) this.learn(id, Math.min(count, error.n));
       else episodes.set(id, episode);
     }
     this.count += count;
     let isAccepted = false;
     for (const [id, episode] of episodes) {
-      const wasOpen = episode.lifeCycle.isOpen;
-      const action = episode.add(count, errorsById.get(id), ms);
-      if (wasOpen || episode.lifeCycle.isOpen) this.latestFault = { id, atMs: nowMs };
-      if (action === 'learn') this.learn(id, episode.total.failed);
-      if (action === 'accept') this.accept(id, episode);
+      const wasOpen = episode.isOpen;
+      const [action, total] = episode.add(count, errorsById.get(id), ms);
+      if (wasOpen || episode.isOpen) this.latestFault = { id, atMs: nowMs };
+      if (action === 'learn') this.learn(id, total.failed);
+      if (action === 'accept') this.accept(id, total);
       if (action !== 'hold') episodes.delete(id);
       isAccepted ||= action === 'accept';
     }
-    if ([...episodes.values()].some(({ lifeCycle }) => lifeCycle.isOpen)) return isAccepted;
+    if ([...episodes.values()].some(({ isOpen }) => isOpen)) return isAccepted;
     const metCount = Math.max(0, ...Array.from(errorsById.values(), ({ n }) => n));
     addFading(load, { count: Math.max(0, count - metCount), ms }, computeKeptShare(ms, HALF_LIFE_MS.load));
     return isAccepted;
   }
 
   /** Returns undefined if the error is common, or if too little work has been seen to call it new. */
-  private beginEpisode(
-    id: string,
-    error: CountedError,
-    { load, episodes }: Track,
-    sinceMs: number,
-  ): Episode | undefined {
+  private beginEpisode(id: string, error: CountedError, { load, episodes }: Track): Episode | undefined {
     const share = (this.countByKind.get(id) ?? 0) / this.count;
     if (this.count < CAUGHT.learnedMin || share >= CLEAR_SHARE || episodes.size >= KINDS_MAX) return undefined;
     const hasRate = this.to === undefined && isRequest(this.of) && load.ms >= RATE_KNOWN_MS;
-    return new Episode(
-      error,
-      { share, count: this.count, wellRate: hasRate ? load.count / load.ms : undefined },
-      sinceMs,
-    );
+    return new Episode(error, { share, count: this.count, wellRate: hasRate ? load.count / load.ms : undefined });
   }
 
   /** Makes the error's share in this episode its usual share, on all members. */
-  private accept(id: string, { total }: Episode): void {
+  private accept(id: string, total: Tally): void {
     this.learn(id, (total.failed / total.count) * this.count - (this.countByKind.get(id) ?? 0));
     for (const track of this.tracks.values()) track.episodes.delete(id);
   }

@@ -100,8 +100,9 @@ export class ServiceErrors {
     for (const series of this.unusual)
       for (const [nodeId, { episodes, reportedAtMs }] of series.tracks) {
         if (nowMs - reportedAtMs > CAUGHT.silentMs) continue;
-        for (const [id, { error, sinceOnset, before, lifeCycle }] of episodes) {
-          const figures = { ...sinceOnset, usualShare: before.share };
+        for (const [id, { error, sinceOnset: tally, usualShare, isOpen }] of episodes) {
+          if (tally === undefined) continue;
+          const figures = { tally, sinceMs: reportedAtMs - tally.ms, usualShare };
           const isKnownFault = series.isKnownFault(id, nowMs);
           caught.push({
             nodeId,
@@ -109,7 +110,7 @@ export class ServiceErrors {
             to: series.to,
             counted: error,
             ...figures,
-            isEstablished: lifeCycle.isOpen,
+            isEstablished: isOpen,
             isKnownFault,
           });
         }
