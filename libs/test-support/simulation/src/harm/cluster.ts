@@ -1,5 +1,5 @@
 /** Holds the members of a system and their leader, which runs the real `step`. */
-import type { Beat } from '@muster/contracts';
+import { type Beat, type CallReport, DESTINATION } from '@muster/contracts';
 import { MemoryLeader } from '@muster/problems';
 import { drawBackground } from '../member/background.js';
 import { type Clients, createGroup, createVisitors, findView } from '../member/clients.js';
@@ -12,20 +12,21 @@ import { type Fate, listEndings } from './endings.js';
 import { type Hop, nameDigest, type Operation, type System } from './system.js';
 
 /** The defaults of a coordinator. */
-const SETTINGS = { receiver: 'r', closeAfterMs: 30_000, waitMs: 5000, repeatMs: 4 * 3_600_000 };
+export const SETTINGS = { receiver: 'r', closeAfterMs: 30_000, waitMs: 5000, repeatMs: 4 * 3_600_000 };
 const FACTS = { brakes: [], groups: [], kafkas: [], bus: null, minMembers: {}, graceMs: 60_000 };
 const BYSTANDER = { work: { name: 'GET /items', answer: 200, ms: 10 }, perSecond: 5 };
 const UNMATCHED: Work = { name: UNROUTED, answer: 404, ms: 1 };
 
+const describeBystander = (service: string): Hop => ({ service, memberCount: 1, hasHandlers: false });
+
 export class Cluster {
-  readonly leader = new MemoryLeader(SETTINGS);
   private readonly random: SeededRandom;
   /** The background has random numbers of its own, so that it is the same in all plays of a seed. */
   private readonly ofBackground: SeededRandom;
   private readonly marks = new Marks();
   /** The running members of each hop. */
   private readonly members: Member[][];
-  private readonly bystanders: Member[];
+  private readonly bystanders: Member[][];
   private readonly departed: Member[] = [];
   private readonly endings = new Map<Operation, Map<Fate, (Work | undefined)[]>>();
 
@@ -33,13 +34,14 @@ export class Cluster {
     private readonly system: System,
     private readonly startedAt: number,
     private readonly onBeat?: (beat: Beat) => void,
+    readonly leader = new MemoryLeader(SETTINGS),
   ) {
     this.random = new SeededRandom(system.seed).fork('members');
     this.ofBackground = this.random.fork('background');
     this.members = system.hops.map((hop) => this.start(hop, '1.0', startedAt));
     this.bystanders = Array.from({ length: system.bystanderCount }, (_, at) =>
-      this.start({ service: `other${at}`, memberCount: 1, hasHandlers: false }, '1.0', startedAt),
-    ).flat();
+      this.start(describeBystander(`other${at}`), '1.0', startedAt),
+    );
   }
 
   /** Passes requests with the same fate through all hops. */
@@ -56,21 +58,23 @@ export class Cluster {
     this.deal(0, UNMATCHED, count, step, clients);
   }
 
-  /** Replaces all members of the last hop with those of a new version. */
-  release(now: number): void {
-    for (const member of this.members.pop()!) {
+  /** Replaces all members of a service. The new ones have no handlers for the operations named in `dropped`. */
+  release(service: string, version: string, now: number, dropped: readonly string[] = []): void {
+    const members = [...this.members, ...this.bystanders].find(([first]) => first?.record.service === service)!;
+    for (const member of members) {
       this.hear(member.beat({ from: now - 1, until: now }, 'left'), now);
       member.record = { ...member.record, status: 'LEFT', reason: 'left', changedAtUnixMs: unixMsOf(now) };
       this.departed.push(member);
     }
-    this.members.push(this.start(this.system.hops.at(-1)!, '1.1', now));
+    const hop = this.system.hops.find((candidate) => candidate.service === service) ?? describeBystander(service);
+    members.splice(0, Infinity, ...this.start(hop, version, now, dropped));
   }
 
   sendHeartbeats(step: Period): void {
     const { random } = this;
     for (const { work, count, clients } of drawBackground(this.system.seed, step, this.ofBackground))
       this.deal(0, work, count, step, clients);
-    for (const member of this.bystanders) {
+    for (const member of this.bystanders.flat()) {
       const { work, perSecond } = BYSTANDER;
       const count = random.poisson(perSecond * (step.until - step.from));
       member.receive(work, count, step, createVisitors('others', perSecond));
@@ -82,7 +86,7 @@ export class Cluster {
   }
 
   evaluate(now: number): void {
-    const members = [...this.members.flat(), ...this.bystanders, ...this.departed].map(({ record }) => record);
+    const members = [...this.members.flat(), ...this.bystanders.flat(), ...this.departed].map(({ record }) => record);
     const facts = { ...FACTS, sinceUnixMs: unixMsOf(this.startedAt), members };
     this.leader.tick({ nowMs: this.toMonotonicMs(now), nowUnixMs: unixMsOf(now), facts });
   }
@@ -92,15 +96,29 @@ export class Cluster {
   }
 
   private hear(beat: Beat, now: number): Beat {
+    for (const call of beat.results?.calls ?? []) this.addTransport(call);
     this.onBeat?.(beat);
     this.leader.take({ kind: 'beat', nowMs: this.toMonotonicMs(now), beat });
     return beat;
   }
 
-  private start({ service, memberCount, hasHandlers }: Hop, version: string, now: number): Member[] {
+  /** Adds what the agent knows of the way of messages: their peer if they pass no broker, and a troubled pattern. */
+  private addTransport(call: CallReport): void {
+    const { transport, operations } = this.system;
+    if (transport === undefined) return;
+    const operation = operations.find((candidate) => call.to === `${DESTINATION}://${nameDigest(candidate)}`);
+    if (operation === undefined) return;
+    if (transport === 'tcp') call.peer = 'worker:4200';
+    if (call.failures || call.overdue) call.destination = { name: operation.name, isTopic: transport === 'kafka' };
+  }
+
+  private start(hop: Hop, version: string, now: number, dropped: readonly string[] = []): Member[] {
+    const { service, memberCount, hasHandlers } = hop;
+    const departedCount = this.departed.filter(({ record }) => record.service === service).length;
+    const handled = this.system.operations.filter(({ name }) => !dropped.includes(name));
     return Array.from({ length: memberCount }, (_, at) => {
-      const nodeId = `${service}-${(version === '1.0' ? 0 : memberCount) + at + 1}`;
-      const subscriptions = hasHandlers ? this.system.operations.map(nameDigest).join('') : '';
+      const nodeId = `${service}-${departedCount + at + 1}`;
+      const subscriptions = hasHandlers ? handled.map(nameDigest).join('') : '';
       const view = findView(this.system.view, at);
       return new Member({ service, nodeId, tags: { version }, startedAt: now, view, subscriptions });
     });

@@ -53,6 +53,10 @@ function serve(system: System, { name, ms }: Operation, fate: Fate): Result {
   });
   if (typeof fate === 'number') return answer(fate);
   if (fate.form === 'hanging') return { ending: hang(system, fate), reply: 'none' };
+  if (fate.form === 'unreached') {
+    // Over TCP, NestJS answers that it has no handler. A broker only keeps or drops the message.
+    return { ending: undefined, reply: fate.evidence === 'release' && system.transport === 'tcp' ? 500 : 'none' };
+  }
   if (fate.form === 'missing-reply') return { ...answer(200), reply: 'none' };
   if (fate.form === 'failure') return { ending: { answer: bug(name), ms, calls: [call] }, reply: 500 };
   if (fate.evidence === 'failed-call')

@@ -9,9 +9,10 @@ import { getLastHop, type Operation, pick, type System } from './system.js';
  * - `redirect`: the route answers 3xx, and no success follows anywhere.
  * - `hanging`: the work begins, and never ends.
  * - `missing-reply`: the handler succeeds, and its reply never reaches the caller.
+ * - `unreached`: the caller's requests never reach the hop. With a release, the hop has dropped their patterns.
  * - `absent`: the requests do not arrive.
  */
-export type Form = 'failure' | 'refusal' | 'redirect' | 'hanging' | 'missing-reply' | 'absent';
+export type Form = 'failure' | 'refusal' | 'redirect' | 'hanging' | 'missing-reply' | 'unreached' | 'absent';
 
 /** What comes with refusals, and shows that they are not intended. */
 export type Evidence = 'failed-call' | 'new-error' | 'release';

@@ -1,5 +1,6 @@
 /** Plays one system on virtual time. Second 0 is the end of the calm time, in which the leader learns what is usual. */
 import type { Beat, Problem } from '@muster/contracts';
+import type { MemoryLeader } from '@muster/problems';
 import { createGroup, createVisitors } from '../member/clients.js';
 import { SeededRandom } from '../seeded-random.js';
 import { type Period, unixMsOf } from '../week/calendar.js';
@@ -7,7 +8,7 @@ import { Cluster } from './cluster.js';
 import { Demand } from './demand.js';
 import type { TrafficChange } from './harmless.js';
 import { formatLoss, isHit, type Loss } from './loss.js';
-import { formatSystem, type Operation, type System } from './system.js';
+import { formatSystem, getLastHop, type Operation, type System } from './system.js';
 
 export type Level = 'nothing' | 'warning' | 'page';
 
@@ -44,7 +45,7 @@ export class Play {
   readonly heard: Heard[] = [];
   /** It begins at second 0. */
   readonly truths: Truth[] = [];
-  private readonly cluster: Cluster;
+  readonly cluster: Cluster;
   private readonly demands: readonly Demand[];
   private readonly random: SeededRandom;
   private readonly open = new Map<string, Problem>();
@@ -56,8 +57,9 @@ export class Play {
   constructor(
     readonly system: System,
     onBeat?: (beat: Beat) => void,
+    leader?: MemoryLeader,
   ) {
-    this.cluster = new Cluster(system, this.now, onBeat);
+    this.cluster = new Cluster(system, this.now, onBeat, leader);
     this.demands = system.operations.map((operation) => new Demand(system, operation, this.now));
     this.random = new SeededRandom(system.seed).fork('extras');
     const calmStep = STEP_SECONDS[system.operations.length > HISTOGRAMS_IN_BEAT ? 'calmAndShort' : 'calm'];
@@ -72,9 +74,14 @@ export class Play {
 
   /** Begins a loss, or replaces the present one. */
   lose(loss: Loss): this {
-    if (loss.evidence === 'release' && this.now === 0) this.cluster.release(this.now);
+    if (loss.evidence === 'release' && this.now === 0) this.releaseLoss(loss);
     this.loss = loss;
     return this.note(formatLoss(loss));
+  }
+
+  /** Replaces the last hop with the version that has this loss. */
+  releaseLoss({ form, names }: Loss): void {
+    this.cluster.release(getLastHop(this.system).service, '1.1', this.now, form === 'unreached' ? names : []);
   }
 
   repair(): this {

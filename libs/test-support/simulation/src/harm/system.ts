@@ -31,6 +31,8 @@ export interface System {
   readonly operations: readonly Operation[];
   /** True if the gateway answers 200, whatever the next hop has answered. */
   readonly isWrapping: boolean;
+  /** How NestJS carries the messages to a hop with handlers. Absent: the agents do not tell. */
+  readonly transport?: 'tcp' | 'kafka' | 'redis';
   readonly view: ServiceView;
   /** True if the hops pass the user's credentials on. Otherwise the clients of a hop are the members before it. */
   readonly forwardsCredentials: boolean;

@@ -31,7 +31,7 @@ export interface Route {
 
 export interface Service {
   readonly name: string;
-  readonly processes: readonly Member[];
+  readonly processes: Member[];
   readonly routes: Route[];
   /** `old` reports no calls and no routes. With `none` it is no member. */
   readonly agent: 'new' | 'old' | 'none';

@@ -11,11 +11,13 @@ type Observed = Pick<Fleet, 'second' | 'random' | 'step'> & { readonly services:
 const LOST_HEARTBEATS = 0.1;
 
 export class Leader {
-  private readonly problems = new MemoryLeader({ receiver: 'r', closeAfterMs: 30_000, waitMs: 5000, repeatMs: 0 });
   private readonly marks = new Marks();
   private readonly services: readonly Running[];
 
-  constructor(private readonly fleet: Observed) {
+  constructor(
+    private readonly fleet: Observed,
+    private readonly problems = new MemoryLeader({ receiver: 'r', closeAfterMs: 30_000, waitMs: 5000, repeatMs: 0 }),
+  ) {
     this.services = fleet.services.filter(({ agent }) => agent !== 'none');
   }
 

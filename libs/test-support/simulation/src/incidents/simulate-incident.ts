@@ -24,7 +24,7 @@ export function simulateIncident(seed: number, faultCount: 1 | 2): IncidentOutco
   const random = new SeededRandom(seed);
   const fleet = new Fleet(random, 5 + random.nextInt(46));
   const leader = new Leader(fleet);
-  const faults = drawn(fleet, faultCount);
+  const faults = drawFaults(fleet, faultCount);
   leader.run(SECONDS.before);
   for (const { set } of faults) set(true);
   leader.run(SECONDS.half);
@@ -57,7 +57,7 @@ export function simulateIncident(seed: number, faultCount: 1 | 2): IncidentOutco
 }
 
 /** Faults of different parts. */
-function drawn(fleet: Fleet, count: number): (Fault & { readonly kind: string })[] {
+export function drawFaults(fleet: Fleet, count: number): (Fault & { readonly kind: string })[] {
   for (;;) {
     const faults = Array.from({ length: count }, () => fleet.pick(FAULT_KINDS)).flatMap((kind) => {
       const fault = FAULTS[kind]?.(fleet);

@@ -20,9 +20,9 @@ import { type Action, findKey, isFault, RECEIVER_NAMES, type Sequence } from './
 import { Shop } from './shop.js';
 
 /** The calm time before the first step, in which the baselines are learned: ten minutes in ever shorter steps. */
-const CALM_STEPS_SECONDS = [...Array.from({ length: 14 }, () => 40), 20, 10, 5, 5];
-const CALM_SECONDS = CALM_STEPS_SECONDS.reduce((sum, seconds) => sum + seconds);
-const FACTS = { brakes: [], kafkas: [], bus: null, minMembers: {}, graceMs: 60_000 };
+export const CALM_STEPS_SECONDS = [...Array.from({ length: 14 }, () => 40), 20, 10, 5, 5];
+export const CALM_SECONDS = CALM_STEPS_SECONDS.reduce((sum, seconds) => sum + seconds);
+export const FACTS = { brakes: [], kafkas: [], bus: null, minMembers: {}, graceMs: 60_000 };
 const BILLING_KINDS: ReadonlySet<Action['kind']> = new Set(['database', 'second-name', 'consumers', 'job']);
 
 /** An acknowledgement or expectation that was accepted. */
