@@ -190,9 +190,12 @@ function describeCounts(failing: readonly Calls[], nouns: Nouns): string {
 }
 
 function describeTopics(failing: readonly Calls[]): string {
-  const topics = [...new Set(failing.flatMap(({ failures }) => failures?.topic ?? []))].map(plain);
-  if (topics.length === 0) return '';
-  return ` to the ${topics.length === 1 ? 'topic' : 'topics'} ${formatNames(topics)}`;
+  const names = [
+    ...new Set(failing.flatMap(({ failures, destination }) => failures?.topic ?? destination?.name ?? [])),
+  ];
+  if (names.length === 0) return '';
+  const noun = failing.some(({ destination }) => destination?.isTopic === false) ? 'pattern' : 'topic';
+  return ` to the ${noun}${names.length === 1 ? '' : 's'} ${formatNames(names.map(plain))}`;
 }
 
 function describeCallers(target: Target, counted: readonly Calls[], uncounted: readonly Calls[]): string {

@@ -35,7 +35,7 @@ export type { MissedJob } from './jobs/job.js';
 export type { FailedProgram } from './jobs/program.js';
 export { isOtherRelease, identifyTrack } from './releases/releases.js';
 export { isOfRollout, type Rollout } from './releases/rollouts.js';
-export { listSubscribedDestinations } from './targets/destinations.js';
+export { isReaderOf, listSubscribedDestinations } from './targets/destinations.js';
 export {
   isAwaitedHandler,
   isHandler,
@@ -106,7 +106,7 @@ export { ALL_ROUTES } from './releases/version-test.js';
 export { BUCKETS } from './processes/durations.js';
 export { OTHER_TARGETS } from './ledger/service-ledger.js';
 export { addMargins } from './baselines/slow-periods.js';
-export { type Destination, isSubscribed, listUnreadTargets } from './targets/unread-destinations.js';
+export { type Destination, isSubscribed, lacksHandler, listUnreadTargets } from './targets/unread-destinations.js';
 export type { CoverageFacts } from './partitions/coverage.js';
 export { estimateLostRate, type Gap, type TopicGap } from './partitions/group-coverage.js';
 export { computePercentileMs, createBuckets } from './processes/durations.js';

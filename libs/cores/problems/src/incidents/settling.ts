@@ -46,6 +46,7 @@ const WAIT_RULES: readonly WaitRule[] = [
   waitAfterIncident,
   waitForRestartedMembers,
   waitForSuspects,
+  waitForRefusalError,
   waitForLateReports,
   waitForUnknownCause,
 ];
@@ -122,6 +123,11 @@ function waitForSuspects({ cause }: NewCause): number | undefined {
     (symptom) => symptom.kind === 'member' && symptom.condition === 'suspect',
   );
   return hasOnlySuspects && cause.kind !== 'zone' ? SUSPECT_MS : undefined;
+}
+
+/** Delays refused messages until their error can have arrived, which also tells whose good work is to be compared. */
+function waitForRefusalError({ cause }: NewCause): number | undefined {
+  return cause.kind === 'messages' && cause.refusals !== undefined ? WINDOW_MS : undefined;
 }
 
 /** Delays a cause that rests on callers alone, until the late reports of the called service can have arrived. */

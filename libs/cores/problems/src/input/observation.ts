@@ -1,9 +1,74 @@
-/** Says what members cannot see. A rule must ask this before it concludes anything from the lack of some evidence. */
-import type { EvidenceKind, Failures } from '@muster/contracts';
+/** Says what members have seen, and what they cannot see. Only this file may conclude that something is absent. */
+import type * as Contracts from '@muster/contracts';
+import type { CallReport, EvidenceKind, Failures } from '@muster/contracts';
+import { isHandler, isReaderOf, listSubscribedDestinations, type Report } from '@muster/reports';
 import { isPassedOn } from './errors.js';
-import type { Facts, Watched } from './facts.js';
+import { type Facts, getFreshReport, type Watched } from './facts.js';
 
 type WithReports = Pick<Facts, 'reports'>;
+
+// A core takes only types from the contracts, so the limits of a heartbeat are repeated, and typed by their originals.
+const CALL_TARGETS_MAX: typeof Contracts.CALL_TARGETS_MAX = 32;
+const FAILING_ROUTES_MAX: typeof Contracts.FAILING_ROUTES_MAX = 8;
+const WAITING_ROUTES_MAX: typeof Contracts.WAITING_ROUTES_MAX = 3;
+const SUBSCRIPTIONS_MAX: typeof Contracts.SUBSCRIPTIONS_MAX = 250;
+
+/**
+ * A fact is `absent` only if every member would have reported it. It is `unknown` if there is no member, or if one has
+ * no fresh report, does not observe that evidence, or has filled the list that would hold it.
+ */
+export type Sighting = 'seen' | 'absent' | 'unknown';
+
+/** Describes a fact that reports can show. */
+export interface Sign {
+  /** A member must observe all of these to rule the fact out. */
+  readonly kinds: readonly EvidenceKind[];
+  isIn(report: Report): boolean;
+  /** True if the report has no room left for the fact. */
+  isFull(report: Report): boolean;
+}
+
+export function lookFor({ kinds, isIn, isFull }: Sign, members: readonly Watched[], facts: WithReports): Sighting {
+  const reports = members.map((member) => getFreshReport(member, facts));
+  if (reports.some((report) => report !== undefined && isIn(report))) return 'seen';
+  const rulesOut = (report: Report | undefined): boolean =>
+    report !== undefined && !isFull(report) && kinds.every((kind) => report.observation.kinds.includes(kind));
+  return reports.length > 0 && reports.every(rulesOut) ? 'absent' : 'unknown';
+}
+
+const hasFullRoutes = ({ routes }: Report): boolean => routes.length >= FAILING_ROUTES_MAX;
+
+export const FAILING_OR_BLOCKED_WORK: Sign = {
+  kinds: ['work', 'calls', 'unfinished', 'full-counts'],
+  isIn: ({ routes, waiting }) => routes.length + waiting.length > 0,
+  isFull: hasFullRoutes,
+};
+
+export const FAILING_OR_BLOCKED_HANDLER: Sign = {
+  kinds: [...FAILING_OR_BLOCKED_WORK.kinds, 'handler-failures'],
+  isIn: ({ routes, waiting }) => [...routes, ...waiting].some(({ route }) => isHandler(route)),
+  isFull: (report) => hasFullRoutes(report) || report.waiting.length >= WAITING_ROUTES_MAX,
+};
+
+export const FAILING_HANDLER: Sign = {
+  kinds: ['handler-failures'],
+  isIn: ({ routes }) => routes.some(({ route }) => isHandler(route)),
+  isFull: hasFullRoutes,
+};
+
+/** Only calls for which work could wait count. */
+export const FAILING_OR_SLOW_CALL: Sign = {
+  kinds: ['calls', 'unfinished'],
+  isIn: ({ calls }) =>
+    calls.some(({ slow, failures, isBackground }) => !isBackground && Boolean(slow || failures?.streak)),
+  isFull: ({ calls }) => calls.length >= CALL_TARGETS_MAX,
+};
+
+export const describeSubscription = (calls: CallReport): Sign => ({
+  kinds: [],
+  isIn: (report) => isReaderOf(calls, report),
+  isFull: (report) => listSubscribedDestinations(report).length >= SUBSCRIPTIONS_MAX,
+});
 
 /** True if the heartbeats of one of the members show that it does not observe one of these kinds of evidence. */
 export const isAnyBlindTo = (
@@ -23,9 +88,12 @@ export const hasPartialCounts = (members: readonly Watched[], { reports }: WithR
     return (observed.includes('work') || observed.includes('calls')) && !observed.includes('full-counts');
   });
 
-/** True if the members may have failing or hanging work or calls that their reports do not show. */
-export const mayHideTrouble = (members: readonly Watched[], facts: WithReports): boolean =>
-  isAnyBlindTo(members, ['work', 'calls', 'unfinished', 'full-counts'], facts);
+/** True if members that send reports may have failing or hanging work or calls that those reports do not show. */
+export function mayHideTrouble(members: readonly Watched[], facts: WithReports): boolean {
+  const reporting = members.filter((member) => facts.reports?.findReport(member) !== undefined);
+  const ofCompleteness: Sign = { ...FAILING_OR_BLOCKED_WORK, isIn: () => false };
+  return reporting.length > 0 && lookFor(ofCompleteness, reporting, facts) === 'unknown';
+}
 
 /** True if calls can produce such a failure, and the members may have missed the call on which it arose. */
 export const mayFailOnUnseenCall = (failures: Failures, members: readonly Watched[], facts: WithReports): boolean =>

@@ -18,6 +18,7 @@ import {
   SETTLING_MS,
   sumBy,
   type Target,
+  TOGETHER_MS,
   findCommonestFailure,
 } from '@muster/reports';
 import { isBadGateway, isErrorStatus } from '../input/errors.js';
@@ -31,6 +32,7 @@ import { type Context, isObserved, type Service } from '../topology/topology.js'
 import { groupNotableCalls, isHarmful } from './by-calls.js';
 import type { CalleeKind } from './cause.js';
 import type { Graph } from './graph.js';
+import { findRefusals } from './refusals.js';
 import { isOnlyWaiting } from './waits.js';
 
 /** Symptoms of these kinds mean that a service accepts connections, but fails requests. */
@@ -41,7 +43,8 @@ const MISSING_MEMBER_KINDS: readonly Symptom['kind'][] = ['crash', 'shortage', '
 const isSentThroughBroker = ({ calls }: CallsSymptom): boolean => calls.some(({ to }) => isDestination(to));
 const countBadCalls = ({ failed, slow }: CallsSymptom): number => failed + slow;
 
-export function explainByCallee(graph: Graph, { facts, topology, past }: Context): void {
+export function explainByCallee(graph: Graph, context: Context): void {
+  const { facts, topology, past } = context;
   const stoppedGroups = filterByKind('group', graph.symptoms).filter(
     ({ condition }) => condition !== 'lags' && condition !== 'unfed',
   );
@@ -53,7 +56,7 @@ export function explainByCallee(graph: Graph, { facts, topology, past }: Context
       ...filterByKind('unheld', graph.symptoms).filter(({ reader }) => reader === callee),
     ];
     for (const calls of callers) {
-      const fitting = findCalleeTrouble(calls, callers, callee, graph, groups);
+      const fitting = findCalleeTrouble(calls, callers, callee, graph, context, groups);
       const trouble = fitting.length > 0 ? fitting : findSampledFailures(calls, callee, graph, facts);
       // A slowdown counts only once it has a problem, because the first figures of a new one often mislead.
       const mayBeSlow = trouble.length === 0 && past.slow.has(callee.key);
@@ -87,10 +90,11 @@ export function findCalleeTrouble(
   callers: readonly CallsSymptom[],
   callee: Service,
   graph: Graph,
+  { facts }: Context,
   stoppedGroups: readonly Symptom[] = [],
 ): Symptom[] {
-  const passedOn = filterByKind('calls', graph.listSymptomsAt(callee.key)).filter((inner) =>
-    isPassedOnTo(inner, calls, graph),
+  const passedOn = filterByKind('calls', graph.listSymptomsAt(callee.key)).filter(
+    (inner) => isPassedOnTo(inner, calls, graph) || isPassedOnUnseen(inner, calls, facts),
   );
   const hasOtherExplanation = passedOn.length > 0;
   const answersWithPassedErrors = hasOtherExplanation && callee.expected.some(isAnswering);
@@ -111,6 +115,16 @@ function isPassedOnTo(inner: CallsSymptom, outer: CallsSymptom, graph: Graph): b
   const areEnough = inner.isFailing || inner.isBlocking || countBadCalls(inner) >= MINOR_SHARE * countBadCalls(outer);
   const areBothWaiting = inner.isWaiting && outer.isWaiting;
   return areEnough && (isHarmful(inner, graph) || areBothWaiting);
+}
+
+/**
+ * A service whose work is not observed shows no failing request between the calls that it makes and those that it
+ * answers with an error status. The two are linked if their numbers fit, and the inner ones did not fail long before.
+ */
+function isPassedOnUnseen(inner: CallsSymptom, outer: CallsSymptom, facts: Facts): boolean {
+  if (isObserved(inner.service, facts) || !isErrorStatus(findCommonestFailure(outer.calls))) return false;
+  const isOlder = inner.sinceUnixMs < outer.sinceUnixMs - TOGETHER_MS;
+  return !isOlder && countBadCalls(inner) >= Math.max(FAILURES_MIN, countBadCalls(outer) / 2);
 }
 
 /** True if a serious symptom of the called service fits the way in which the calls to that service fail. */
@@ -188,11 +202,14 @@ export function explainByCallers(graph: Graph, context: Context): void {
     const evidence = collectEvidence(target, callers, graph);
     if (evidence === undefined) continue;
     const callee = context.topology.getService(target.service);
-    const kind = chooseCalleeKind(evidence, callee, context);
+    const refusals = findRefusals(evidence.target.failing, callee, context.facts);
+    const kind = refusals === undefined ? chooseCalleeKind(evidence, callee, context) : 'messages';
     const service = kind === 'connection' ? (evidence.symptoms[0]?.service ?? callee) : callee;
     const restsOnCallersAlone = kind === 'callers' || kind === 'unreached' || kind === 'connection';
-    const isUnknown = kind === 'messages' || (restsOnCallersAlone && mayPassOnFailure(evidence, callee, context));
-    graph.blame({ kind, key: service.key, service, ...evidence, isUnknown }, 'call');
+    const isUnknown =
+      (kind === 'messages' && !refusals?.leading) ||
+      (restsOnCallersAlone && mayPassOnFailure(evidence, callee, context));
+    graph.blame({ kind, key: service.key, service, ...evidence, refusals, isUnknown }, 'call');
   }
 }
 

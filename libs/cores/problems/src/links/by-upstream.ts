@@ -76,7 +76,9 @@ function listCandidates(target: Target, callers: readonly CallsSymptom[], graph:
   return [...topology.listUpstreams(target)].flatMap(([name, knownBy]): Path | [] => {
     const service = topology.getService(name);
     if (callers.some(({ key }) => key === service.key)) return [];
-    const trouble = [...new Set(callers.flatMap((caller) => findCalleeTrouble(caller, callers, service, graph)))];
+    const trouble = [
+      ...new Set(callers.flatMap((caller) => findCalleeTrouble(caller, callers, service, graph, context))),
+    ];
     if (trouble.length === 0 && !isGone(service)) return [];
     // A service whose trouble is a result of these failing calls cannot also be their cause.
     const effects = graph.collectExplained(callers);

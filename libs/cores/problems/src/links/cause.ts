@@ -18,6 +18,7 @@ import type {
 } from '../symptoms/symptom.js';
 import type { Service } from '../topology/topology.js';
 import type { Breakdown } from './breakdown.js';
+import type { Refusals } from './refusals.js';
 import type { CauseKind, SymptomKindOf } from './traits.js';
 
 interface BaseCause<Kind extends CauseKind, Direct extends Symptom = Symptom> {
@@ -86,7 +87,7 @@ export type CalleeKind =
   | 'unanswered'
   /** The calls went to a member while that member was restarting. */
   | 'restart'
-  /** The calls are messages that pass through a broker. */
+  /** The calls are messages, which get no reply or an error that no failure of a handler explains. */
   | 'messages'
   /** The called service answers with errors, and has no agent that could report them. */
   | 'error-answers'
@@ -96,14 +97,18 @@ export type CalleeKind =
   | 'unreached'
   /** Only one calling service sees the failures, so its connection is blamed. */
   | 'connection';
-export type CalleeCause<Kind extends CalleeKind> = ServiceCause<Kind, CallsSymptom> & { readonly target: Target };
+export type CalleeCause<Kind extends CalleeKind> = ServiceCause<Kind, CallsSymptom> & {
+  readonly target: Target;
+  /** Holds the refusals of the called service that its callers get as errors. */
+  readonly refusals?: Refusals | undefined;
+};
 
-/** Describes topics or patterns on which messages wait for a reply, and to which no member subscribes. */
+/** Describes topics or patterns on which messages await a reply, and to which no member subscribes. */
 export interface UnreadCause extends BaseCause<'unread', CallsSymptom> {
   readonly target: Target;
   readonly destinations: readonly Destination[];
-  /** Holds the service whose earlier members subscribed, if there is one. */
-  readonly formerReader: Service | undefined;
+  /** Holds the service that gets these messages, or whose earlier members subscribed, if there is one. */
+  readonly receiver: Service | undefined;
 }
 
 /** Describes a service whose work or calls wait for a thread of its full pool. */

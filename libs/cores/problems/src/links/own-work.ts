@@ -12,7 +12,7 @@ import {
 } from '@muster/reports';
 import { isPassedOn } from '../input/errors.js';
 import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
-import { isAnyBlindTo } from '../input/observation.js';
+import { FAILING_OR_SLOW_CALL, isAnyBlindTo, lookFor } from '../input/observation.js';
 import { countRouteFailures, tallyRequests } from '../symptoms/of-work.js';
 import { ANY_ROUTE, type WorkSymptom } from '../symptoms/loss.js';
 import { listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
@@ -76,27 +76,23 @@ function findBlame(failure: Failures, route: string, members: readonly Watched[]
   return isHung && (isHandler(route) || isJob(route)) ? 'silence' : undefined;
 }
 
+/** The agent reports only TCP connections for a driver that it cannot observe. */
+const hasUnobservedDriver = (member: Watched, facts: Facts): boolean =>
+  getFreshReport(member, facts)?.calls.some(({ to }) => to.startsWith('tcp:')) === true ||
+  isAnyBlindTo([member], ['calls'], facts);
+
 function isThrownByService(failure: Failures, members: readonly Watched[], facts: Facts): boolean {
   if (failure.error === undefined || isPassedOn(failure)) return false;
   // An error whose stack does not point into the service's code may come from a driver that the agent cannot observe.
-  // The agent reports only TCP connections for such a driver.
-  const hasUnobservedDriver = (member: Watched): boolean =>
-    getFreshReport(member, facts)?.calls.some(({ to }) => to.startsWith('tcp:')) === true ||
-    isAnyBlindTo([member], ['calls'], facts);
-  const mayComeFromDriver = failure.class === 'other' && failure.at === undefined && members.some(hasUnobservedDriver);
-  return !mayComeFromDriver;
+  const isUnplaced = failure.class === 'other' && failure.at === undefined;
+  return !isUnplaced || !members.some((member) => hasUnobservedDriver(member, facts));
 }
 
 /** True if the agents time every call of the members, and no call that work could wait for is slow or failing. */
 function areAllCallsSeenWell(members: readonly Watched[], facts: Facts): boolean {
-  if (isAnyBlindTo(members, ['calls', 'unfinished'], facts)) return false;
-  return members.every((member) =>
-    getFreshReport(member, facts)?.calls.every(({ to, slow, failures, isBackground }) => {
-      const isTroubled = Boolean(slow || failures?.streak);
-      // The agent does not measure how long a plain TCP connection waits for a reply.
-      return !to.startsWith('tcp:') && (isBackground || !isTroubled);
-    }),
-  );
+  // The agent does not measure how long a plain TCP connection waits for a reply.
+  const hasPlainConnection = members.some((member) => hasUnobservedDriver(member, facts));
+  return !hasPlainConnection && lookFor(FAILING_OR_SLOW_CALL, members, facts) === 'absent';
 }
 
 /** True if the given members fail requests that the other members of their service answer successfully. */

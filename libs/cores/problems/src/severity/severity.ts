@@ -86,8 +86,12 @@ function rateSufferers(causes: readonly Cause[], symptoms: readonly Symptom[], c
     const known = harms.get(presumed.key);
     harms.set(presumed.key, { ...known, ...findWorstHarm([known ?? presumed, presumed], presumed.key) });
   }
+  // Senders count refused messages as failures. Only the receiver can tell that they have replaced no good work.
+  const areAdditional =
+    causes.length > 0 && causes.every((cause) => cause.kind === 'messages' && cause.refusals?.loss === 'absent');
   const ratings = new Map<string, Rating>();
-  for (const [key, harm] of harms) {
+  for (const [key, found] of harms) {
+    const harm: Harm = areAdditional && isWorseHarm(found.kind, 'some-fail') ? { ...found, kind: 'some-fail' } : found;
     const own = symptomsByKey.get(key) ?? [];
     // A program that is meant to end is no member, so its run carries the tag.
     const pagingOfRun = own.find((symptom) => symptom.kind === 'run')?.job.paging;

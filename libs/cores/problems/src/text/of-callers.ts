@@ -20,9 +20,11 @@ import { wordFullPool } from './strain.js';
 import type { Wording, WordingContext, Words } from './words.js';
 
 /** Describes the routes of the blamed service that fail in this incident. */
-function formatFailingRoutes(key: string, { incident }: WordingContext): string {
-  const work = filterByKind('failed', incident.symptoms).filter((symptom) => symptom.key === key && symptom.isMaterial);
-  return formatRoutes(groupByRoute(work));
+function formatFailingRoutes(key: string, context: WordingContext): string {
+  const work = filterByKind('failed', context.incident.symptoms).filter(
+    (symptom) => symptom.key === key && symptom.isMaterial,
+  );
+  return formatRoutes(groupByRoute(work), context);
 }
 
 export const wordThreadPool: Wording<'thread-pool'> = ({ key, service, members, symptoms }, context) => {

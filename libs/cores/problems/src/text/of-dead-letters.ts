@@ -1,15 +1,16 @@
 /** Words the records that a handler passes on to another topic after an error. */
+import type { RouteReport } from '@muster/contracts';
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
 import { formatFailure } from '@muster/report-texts';
 import { formatWork } from '@muster/reports';
 import type { Facts } from '../input/facts.js';
-import { isAnyBlindTo } from '../input/observation.js';
+import { FAILING_HANDLER, lookFor, type Sign } from '../input/observation.js';
 import type { DeadLettersSymptom } from '../symptoms/loss.js';
 import { filterByKind } from '../symptoms/symptom.js';
 import { findRolloutAtOnset } from '../topology/rollouts.js';
 import { formatChangesAtOnset } from './at-onset.js';
 import { describeSenders, formatCountedError } from './of-hidden.js';
-import { formatUsualShare, joinSentences } from './phrases.js';
+import { formatUsualShare, joinSentences, wordSighting } from './phrases.js';
 import { mentionRollout } from './rollouts.js';
 import type { Wording } from './words.js';
 
@@ -20,11 +21,14 @@ function formatReaders({ loss: { to }, readers, isRetried }: DeadLettersSymptom,
   if (readers.length === 0) return `Muster sees no member read ${to}.`;
   const names = formatNames(readers.map(({ name }) => name));
   const members = readers.flatMap(({ expected }) => expected);
-  if (isRetried && isAnyBlindTo(members, ['handler-failures'], facts))
-    return `Muster cannot see whether the handler of ${to} in ${names} is failing.`;
-  return isRetried
-    ? `In ${names}, the handler of ${to} is not failing.`
-    : `In ${names}, the handler of ${to} meets errors too.`;
+  if (!isRetried) return `In ${names}, the handler of ${to} meets errors too.`;
+  const isOfTopic = ({ route }: RouteReport): boolean => route.endsWith(` ${to}`);
+  const sign: Sign = { ...FAILING_HANDLER, isIn: ({ routes }) => routes.some(isOfTopic) };
+  return wordSighting(lookFor(sign, members, facts), {
+    seen: `In ${names}, the handler of ${to} fails on some of them.`,
+    absent: `In ${names}, the handler of ${to} is not failing.`,
+    unknown: `Muster cannot see whether the handler of ${to} in ${names} is failing.`,
+  });
 }
 
 export const wordDeadLetters: Wording<'dead-letters'> = ({ key, service, symptoms }, context) => {

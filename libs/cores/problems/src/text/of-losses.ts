@@ -1,7 +1,10 @@
 /** Words good work that is lost without a failure: work that is rejected instead, and work that no longer arrives. */
+import type { CountedError } from '@muster/contracts';
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
+import { formatTargetSummary } from '@muster/report-texts';
 import { formatWork, NEARLY_ALL } from '@muster/reports';
 import { isAnyBlindTo } from '../input/observation.js';
+import { areMasked, findRefusals } from '../links/refusals.js';
 import {
   type AbsentSymptom,
   ANY_ROUTE,
@@ -9,7 +12,9 @@ import {
   type RejectedSymptom,
   type UnusedSymptom,
 } from '../symptoms/loss.js';
+import { filterByKind } from '../symptoms/symptom.js';
 import { findRolloutAtOnset } from '../topology/rollouts.js';
+import type { Context, Service } from '../topology/topology.js';
 import { classifyRejection, findLeadingRejection, type RejectionFault } from '../verdict/of-work.js';
 import { formatChangesAtOnset } from './at-onset.js';
 import { formatCountedError } from './of-hidden.js';
@@ -29,8 +34,21 @@ const ADVICE_BY_REJECTION: Readonly<Record<RejectionFault, (name: string) => str
   invalid: (name) => `Check what ${name} validates, and what has changed in the requests of its callers.`,
 };
 
-const adviseOnErrorReplies = (name: string): string =>
-  `Check why ${name} answers with errors. Its callers may hide them behind a status of 200.`;
+const adviseOnErrorReplies = (name: string, doCallersFail: boolean): string =>
+  `Check why ${name} answers with errors.${doCallersFail ? '' : ' Its callers may hide them behind a status of 200.'}`;
+
+/** Quotes the error behind refusals. In place of a reply that hides an error, it quotes what the receiver has thrown. */
+function formatRefusalError(error: CountedError, service: Service, { facts, topology }: Context): string {
+  const target = error.via === undefined ? undefined : topology.findTargetByUrl(error.via, service);
+  const quoted = asSentence(`error: ${formatCountedError(error)}`);
+  if (!target?.service) return quoted;
+  const calls = target.calls.filter(({ to }) => to === error.via);
+  const { leading } = findRefusals(calls, topology.getService(target.service), facts) ?? {};
+  if (leading === undefined) return `A call to ${target.name} had failed before. ${quoted}`;
+  return asSentence(
+    `in ${target.name}, ${formatWork(leading.route)} had refused them: ${formatCountedError(leading.error)}`,
+  );
+}
 
 const isNearlyAll = ({ loss }: RejectedSymptom): boolean => loss.share >= NEARLY_ALL;
 
@@ -53,7 +71,8 @@ export function formatRejectionTitle(symptom: RejectedSymptom): string {
   return `${service.name} ${returns} for ${part} ${work}`;
 }
 
-export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
+export const wordRejection: Wording<'rejected'> = (cause, context) => {
+  const { facts, incident } = context;
   const { service, symptoms } = cause;
   const leading = findLeadingRejection(cause);
   const fault = classifyRejection(leading.status);
@@ -62,19 +81,27 @@ export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
   const successes = good === 0 ? `no ${noun}` : `only ${formatCount(good, noun)}`;
   const ofGoodWork = `${successes} succeeded, where about ${formatNumber(expected)} usually do. Instead, ${formatNumber(lost)} were ${fault === 'redirected' ? 'redirected' : 'rejected'}${isStray ? ' before they reached a route' : ''}`;
   const ofClients = `${formatCount(lost, noun)} more than usual were rejected, while ${formatNumber(good)} succeeded`;
-  const advice = leading.isOfMessages ? adviseOnErrorReplies : ADVICE_BY_REJECTION[fault];
+  const masked = filterByKind('calls', incident.symptoms).filter(
+    ({ target, calls }) => target.key === cause.key && areMasked(calls),
+  );
+  const failing = masked.flatMap(({ calls }) => calls);
+  const advice = leading.isOfMessages
+    ? adviseOnErrorReplies(service.name, masked.length > 0)
+    : ADVICE_BY_REJECTION[fault](service.name);
   const otherRoutes = symptoms.filter((symptom) => symptom !== leading).map(({ route }) => plain(route));
   const error = leading.counted ?? symptoms.find((symptom) => symptom.counted)?.counted;
   const words = {
     title: formatRejectionTitle(leading),
     reason: joinSentences(
       `In the last ${formatSeconds(sinceMs)}, ${isReplaced && expected > good ? ofGoodWork : ofClients}.`,
-      error && asSentence(`error: ${formatCountedError(error)}`),
+      error && formatRefusalError(error, service, context),
+      masked[0] &&
+        `NestJS hides that refusal from the sender: ${formatTargetSummary({ ...masked[0].target, failing })}`,
       otherRoutes.length > 0 &&
         `This ${leading.route === ANY_ROUTE ? 'includes' : 'also holds for'} ${formatNames(otherRoutes)}.`,
       formatChangesAtOnset(service, leading.sinceUnixMs, { facts }),
     ),
-    advice: joinSentences(error && 'Start from the error in the details.', advice(service.name)),
+    advice: joinSentences(error && 'Start from the error in the details.', advice),
   };
   return mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts));
 };

@@ -8,18 +8,18 @@ import { formatRoutes } from './of-work.js';
 import { formatUsualShare, joinSentences } from './phrases.js';
 import type { Wording } from './words.js';
 
-export const wordRise: Wording<'rise'> = ({ symptoms, target }) => ({
+export const wordRise: Wording<'rise'> = ({ symptoms, target }, context) => ({
   title: `More ${chooseCallNouns(target)[1]} to ${target.name} are failing than usual`,
-  reason: formatRoutes(groupByRoute(symptoms.filter(({ key }) => key === symptoms[0]?.key))),
+  reason: formatRoutes(groupByRoute(symptoms.filter(({ key }) => key === symptoms[0]?.key)), context),
   advice: `Check ${target.name}, and what ${symptoms[0]?.service.name} sends to it.`,
 });
 
 /** The text names no external host, because those hosts may belong to customers. */
-export const wordExternalHosts: Wording<'external'> = ({ key, service, symptoms }, { incident }) => {
+export const wordExternalHosts: Wording<'external'> = ({ key, service, symptoms }, context) => {
   const { calls = [], rise, isMaterial } = symptoms[0] ?? {};
   const failure = findCommonestFailure(calls.flatMap((symptom) => symptom.calls));
   const commonest = failure ? `, most with ${formatFailure({ ...failure, error: undefined })}` : '';
-  const ofService = incident.symptoms.filter((symptom) => symptom.key === key && symptom.isMaterial);
+  const ofService = context.incident.symptoms.filter((symptom) => symptom.key === key && symptom.isMaterial);
   return {
     title: isMaterial
       ? `${service.name}: many more calls to external hosts are failing`
@@ -29,7 +29,7 @@ export const wordExternalHosts: Wording<'external'> = ({ key, service, symptoms 
         isMaterial &&
         `About ${formatShare(computeTallyShare(rise.latest))} of them fail, ${formatUsualShare(rise.usualShare)}.`,
       `Calls to ${formatCount(calls.length, 'host')} are failing or blocked${commonest}.`,
-      formatRoutes(groupByRoute(filterByKind('failed', ofService))),
+      formatRoutes(groupByRoute(filterByKind('failed', ofService)), context),
     ),
     advice: isMaterial
       ? `Check what ${service.name} sends, and its egress: DNS, a proxy or a firewall. So many hosts rarely fail together.`

@@ -2,16 +2,19 @@
 import { capital, formatCount, formatNames, formatNumber, plain } from '@muster/explain';
 import { formatTargetSummary } from '@muster/report-texts';
 import {
+  type Calls,
   countFailuresOrStreak,
   findCommonestFailure,
+  lacksHandler,
   listCallingServices,
   sumBy,
   type TopicGap,
 } from '@muster/reports';
 import { type Facts, getFreshReport } from '../input/facts.js';
+import { describeSubscription, lookFor } from '../input/observation.js';
 import { type ClientSymptom, listMembersWithSymptoms, type UnheldSymptom } from '../symptoms/symptom.js';
 import { nameDestinations } from '../verdict/suspects.js';
-import { chooseVerb, joinSentences } from './phrases.js';
+import { chooseVerb, joinSentences, wordSighting } from './phrases.js';
 import type { Wording, Words } from './words.js';
 
 const TOPICS_SHOWN_MAX = 3;
@@ -53,22 +56,31 @@ export const wordUnheld: Wording<'unheld'> = ({ symptoms }) => {
 };
 
 /** The reader may be a program without an agent, so the message says that no member reads, and not that nobody does. */
-export const wordUnread: Wording<'unread'> = ({ destinations, target, formerReader }) => {
+export const wordUnread: Wording<'unread'> = ({ destinations, target, receiver }, { facts }) => {
   const name = nameDestinations(destinations);
   const senders = formatNames(listCallingServices(target.failing));
   const isAnswered = target.failing.some(({ n, failures }) => n > (failures?.failed ?? 0) && !failures?.streak);
   const it = destinations.length === 1 ? 'it' : 'them';
+  const summary = capital(formatTargetSummary(target));
+  if (receiver !== undefined)
+    return {
+      title: `${receiver.name} has no handler for ${name}`,
+      reason: summary,
+      advice: `Restore the handler for ${name} in ${receiver.name}, or stop ${senders} from sending to ${it}.`,
+    };
+  const present = facts.members.filter(({ status, isReplaced }) => status !== 'LEFT' && isReplaced !== true);
   return {
-    title: `Messages from ${senders} to ${name} get no reply`,
+    title: `Messages from ${senders} to ${name} ${target.failing.some(lacksHandler) ? 'find no handler' : 'get no reply'}`,
     reason: joinSentences(
-      `No member subscribes to ${it}.`,
-      formerReader && `Earlier members of ${formerReader.name} did, and its present members do not.`,
-      isAnswered && !formerReader && 'Some messages were answered, so there has been a reader without an agent.',
-      capital(formatTargetSummary(target)),
+      wordSighting(lookFor(describeSubscription(target.failing[0] as Calls), present, facts), {
+        seen: '',
+        absent: `No member subscribes to ${it}.`,
+        unknown: `Muster knows of no subscriber, but does not know the subscriptions of every member.`,
+      }),
+      isAnswered && 'Some messages were answered, so there has been a reader that Muster does not see.',
+      summary,
     ),
-    advice: formerReader
-      ? `Restore the handler for ${name} in ${formerReader.name}, or stop ${senders} from sending to ${it}.`
-      : `Compare ${name}, which ${senders} sends to, with what its receiver subscribes to. Correct the name, or deploy the handler. If the receiver has no agent, check that it is running.`,
+    advice: `Compare ${name}, which ${senders} sends to, with what its receiver handles. Correct the name, or deploy the handler. If the receiver has no agent, check that it is running.`,
   };
 };
 

@@ -36,7 +36,7 @@ import type { Reason, Wording, WordingContext, Words } from './words.js';
 
 export const wordSlowdown: Wording<'slow'> = (cause, context) => {
   const words = wordSource(cause, context);
-  const failingRoutes = formatRoutes(groupByRoute(listFailingWork(cause, context.incident)));
+  const failingRoutes = formatRoutes(groupByRoute(listFailingWork(cause, context.incident)), context);
   return { ...words, reason: joinSentences(words.reason, failingRoutes) };
 };
 

@@ -1,5 +1,5 @@
 /** Words the causes that lie in a server or in a called service. */
-import { capital, formatCount, formatNames, formatNumber, formatSeconds, plain } from '@muster/explain';
+import { asSentence, capital, formatCount, formatNames, formatNumber, formatSeconds, plain } from '@muster/explain';
 import {
   chooseCallNouns,
   findDatabaseAdvice,
@@ -33,22 +33,30 @@ import {
 } from '@muster/reports';
 import { isBadGateway, isErrorStatus } from '../input/errors.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
-import { isAnyBlindTo, mayHideTrouble } from '../input/observation.js';
+import {
+  FAILING_OR_BLOCKED_HANDLER,
+  FAILING_OR_BLOCKED_WORK,
+  isAnyBlindTo,
+  lookFor,
+  mayHideTrouble,
+} from '../input/observation.js';
 import { mayWaitElsewhere } from '../links/by-callee.js';
 import { findResolvedName } from '../links/by-step.js';
 import type { DependencyCause } from '../links/cause.js';
+import type { Refusals } from '../links/refusals.js';
 import { countAnswered, isOnlyWaiting } from '../links/waits.js';
 import { listRecentRollouts } from '../topology/rollouts.js';
-import { isObserved } from '../topology/topology.js';
+import { isObserved, type Service } from '../topology/topology.js';
 import { findOutbound } from '../topology/upstreams.js';
 import { findLatestCrash, listFailingCallers } from '../verdict/of-targets.js';
 import { blameServices } from '../verdict/suspects.js';
 import { formatServerIdentity } from './addresses.js';
+import { formatCountedError } from './of-hidden.js';
 import { type Detail, NO_DETAIL, wordOverload, wordSlowOperation, wordStall } from './operations.js';
-import { chooseVerb, formatSharedTrait, joinSentences, quoteStored } from './phrases.js';
+import { chooseVerb, formatSharedTrait, joinSentences, quoteStored, wordSighting } from './phrases.js';
 import { formatRollbackTarget } from './rollouts.js';
 import { adviseOnHang, findAdviceFor, formatUnseenHang, UNSEEN_WAIT } from './runtimes.js';
-import type { Wording } from './words.js';
+import type { Wording, Words } from './words.js';
 
 export const wordDependency: Wording<'dependency'> = (cause, context) => {
   const { target } = cause;
@@ -242,15 +250,51 @@ export const wordRestart: Wording<'restart'> = ({ service: { name }, target }) =
   advice: `Keep a member of ${name} serving during a restart, and let its callers retry on another.`,
 });
 
-export const wordMessages: Wording<'messages'> = ({ service: { name, expected }, target, symptoms }, { facts }) => {
-  const areHandlersSeen = !mayHideTrouble(expected, facts) && !isAnyBlindTo(expected, ['handler-failures'], facts);
-  const outcome = symptoms.some(({ isWaiting }) => isWaiting) ? 'get no reply' : 'are failing';
+export const wordMessages: Wording<'messages'> = ({ service, target, symptoms, refusals }, { facts }) => {
+  const { name, expected } = service;
+  const senders = formatNames(listCallingServices(target.failing));
+  if (refusals !== undefined) return wordRefusals(name, senders, target, refusals);
+  const isWaiting = symptoms.some((calls) => calls.isWaiting);
+  const way = target.failing.some(({ peer }) => peer !== undefined)
+    ? `is keeping up, then check the network from ${senders} to it`
+    : 'is still subscribed and keeping up, then check the broker';
   return {
-    title: `Messages from ${formatNames(listCallingServices(target.failing))} to ${name} ${outcome}`,
+    title: `Messages from ${senders} to ${name} ${isWaiting ? 'get no reply' : 'are failing'}`,
     reason: formatTargetSummary(target),
-    advice: `Check that ${name} is still subscribed and keeping up, then check its guards and the broker. ${areHandlersSeen ? 'None of its handlers is failing or blocked.' : 'Muster cannot see whether a handler is failing or blocked.'}`,
+    // An error reply proves that the message has arrived, and its error may come from code around the handler.
+    advice:
+      !isWaiting && isErrorStatus(findCommonestFailure(target.failing))
+        ? `Check the logs of ${name} for the error behind that reply, and its guards, pipes and interceptors.`
+        : joinSentences(
+            `Check that ${name} ${way}.`,
+            wordSighting(lookFor(FAILING_OR_BLOCKED_HANDLER, expected, facts), {
+              seen: '',
+              absent: 'None of its handlers is failing or blocked.',
+              unknown: 'Muster cannot see whether a handler is failing or blocked.',
+            }),
+          ),
   };
 };
+
+function wordRefusals(name: string, senders: string, target: Target, refusals: Refusals): Words {
+  const { leading } = refusals;
+  return {
+    title: `${name}${leading ? `: ${formatWork(leading.route)}` : ''} refuses messages from ${senders}`,
+    reason: joinSentences(
+      leading && asSentence(`error: ${formatCountedError(leading.error)}`),
+      `NestJS hides that refusal from the sender: ${formatTargetSummary(target)}`,
+    ),
+    advice: `Check why ${name} refuses them. If it is right to, throw an RpcException there, so that ${senders} can tell a refusal from a failure.`,
+  };
+}
+
+/** Says what a called service reports of the trouble that its callers have. */
+const formatCalleeSide = ({ name, expected }: Service, facts: Facts): string =>
+  wordSighting(lookFor(FAILING_OR_BLOCKED_WORK, expected, facts), {
+    seen: `${name} has some failing or waiting work, which does not account for that.`,
+    absent: `${name} reports no such failures.`,
+    unknown: `Muster cannot see all work and calls of ${name}.`,
+  });
 
 export const wordCallers: Wording<'callers'> = ({ service, target }, { facts }) => {
   const { name, expected } = service;
@@ -266,10 +310,10 @@ export const wordCallers: Wording<'callers'> = ({ service, target }, { facts }) 
   };
 };
 
-export const wordUnreached: Wording<'unreached'> = ({ service: { name }, target }) => ({
+export const wordUnreached: Wording<'unreached'> = ({ service, target }, { facts }) => ({
   title: `${formatCallsBetween(listCallingServices(target.failing), target)} get no answer`,
-  reason: joinSentences(formatTargetSummary(target), `${name} is running, and reports no such failures.`),
-  advice: `Check the network between them, such as a network policy, a firewall or a proxy, and the address and the timeout that they use for ${name}.`,
+  reason: joinSentences(formatTargetSummary(target), formatCalleeSide(service, facts)),
+  advice: `Check the network between them, such as a network policy, a firewall or a proxy, and the address and the timeout that they use for ${service.name}.`,
 });
 
 export const wordErrorAnswers: Wording<'error-answers'> = ({ service: { name }, target }) => ({
@@ -279,15 +323,15 @@ export const wordErrorAnswers: Wording<'error-answers'> = ({ service: { name }, 
 });
 
 export const wordConnection: Wording<'connection'> = ({ service, target }, { facts, topology }) => {
-  const calleeMembers = topology.getService(target.name).all;
-  const countsRequests = calleeMembers.some((member) => getFreshReport(member, facts)?.requests.count);
+  const callee = topology.getService(target.name);
+  const countsRequests = callee.all.some((member) => getFreshReport(member, facts)?.requests.count);
   return {
     title: `${formatCallsBetween([service.name], target)} are ${computeTargetState(target).isWaiting ? 'slow' : 'failing'}`,
     reason: joinSentences(
       formatTargetSummary(target),
-      countsRequests && mayHideTrouble(calleeMembers, facts)
-        ? `Muster cannot see all work and calls of ${target.name}.`
-        : `${target.name} reports ${countsRequests ? 'no such failures' : 'no requests, so its side is not known'}.`,
+      countsRequests
+        ? formatCalleeSide(callee, facts)
+        : `${target.name} reports no requests, so its side is not known.`,
       formatSharedTrait(listFailingCallers(target), service.expected),
     ),
     advice: `Check the address and the timeout that ${service.name} uses for ${target.name}, and the network between them.`,

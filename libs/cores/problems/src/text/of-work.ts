@@ -19,7 +19,7 @@ import {
 } from '@muster/reports';
 import { findErrorPlace } from '../input/errors.js';
 import { type Facts, getFreshReport } from '../input/facts.js';
-import { isAnyBlindTo } from '../input/observation.js';
+import { FAILING_OR_SLOW_CALL, lookFor, type Sign } from '../input/observation.js';
 import type { Blame, CauseOf } from '../links/cause.js';
 import { groupByRoute } from '../links/own-work.js';
 import { classifyClientFault } from '../symptoms/of-calls.js';
@@ -38,6 +38,7 @@ import {
   formatUsualShare,
   joinSentences,
   listNodeIds,
+  wordSighting,
 } from './phrases.js';
 import { adviseOnRelease, formatOnRelease, mentionRollout } from './rollouts.js';
 import { adviseOnHang, findAdviceFor } from './runtimes.js';
@@ -68,20 +69,25 @@ const LABELS_BY_CLASS: Partial<Record<FailureClass, string>> = {
   disk: 'disk full',
 };
 
-type Advise = (service: Service, failure: Failures | undefined, nodeIds: string[], facts: Facts) => string;
+type Advise = (service: Service, failure: Failures | undefined, nodeIds: string[], context: Context) => string;
+
+/** Names the service behind a URL that the caller uses, or else the server. */
+const nameCallee = (url: string | undefined, caller: Service, { topology }: Context): string =>
+  topology.findTargetByUrl(url ?? '', caller)?.service ?? formatTargetName(url ?? '');
 
 const ADVICE_BY_BLAME: Readonly<Record<Blame, Advise>> = {
   unsubscribed: ({ name }) =>
     `Restart ${name}. Then make it subscribe again, or exit, when its channel or connection closes.`,
   class: ({ name }, failure) => (failure && ADVICE_BY_CLASS[classifyFailure(failure)]?.(name)) ?? '',
-  call: ({ name }, failure) => `Check ${formatTargetName(failure?.via ?? '')}, and what ${name} sends to it.`,
+  call: (service, failure, _nodeIds, context) =>
+    `Check ${nameCallee(failure?.via, service, context)}, and what ${service.name} sends to it.`,
   error: ({ name }, failure) =>
     failure?.at === undefined || failure.handled
       ? `Start from the error in the details, and check the code, data or settings of ${name} that it points to.`
       : `Fix the error that ${name} throws at ${plain(failure.at)}.`,
-  hang: ({ name, expected }, _failure, _nodeIds, facts) =>
+  hang: ({ name, expected }, _failure, _nodeIds, { facts }) =>
     `Check ${name} for ${findAdviceFor(expected, facts).hangs}. It is not waiting for any of its calls.`,
-  silence: (service, _failure, _nodeIds, facts) => adviseOnHang(service, facts),
+  silence: (service, _failure, _nodeIds, { facts }) => adviseOnHang(service, facts),
   outlier: (_service, _failure, nodeIds) =>
     `Replace ${formatNames(nodeIds)}, or find what differs there. The other members are working.`,
   unknown: ({ name }, failure) =>
@@ -134,7 +140,7 @@ function formatFailureCount({ route, total, sinceChange }: WorkSymptom, symptoms
   return `failed ${formatCount(failedInWindow, 'time')} in the last ${formatSeconds(WINDOW_MS)}`;
 }
 
-function formatRoute(symptoms: RouteSymptoms): string {
+function formatRoute(symptoms: RouteSymptoms, context: Context): string {
   const [first] = symptoms;
   const failure = findCommonestFailure(symptoms);
   if (first === undefined || failure === undefined) return '';
@@ -153,7 +159,7 @@ function formatRoute(symptoms: RouteSymptoms): string {
   const where = formatNames(listNodeIds(listMembersWithSymptoms(symptoms)));
   return joinSentences(
     asSentence(`${formatWork(route)} ${state} on ${where}: ${formatFailure(failure)}`),
-    formatFailedCall(failure),
+    formatFailedCall(failure, first.service, context),
   );
 }
 
@@ -176,22 +182,25 @@ function formatUnnamedRoutes({ member }: WorkSymptom, symptoms: RouteSymptoms, {
   return `${members.length === 1 ? 'It' : 'They'} ${outcome} in the last 10 s.`;
 }
 
-function formatFailedCall({ via, class: failureClass }: Failures): string {
+function formatFailedCall({ via, class: failureClass }: Failures, caller: Service, context: Context): string {
   if (!via) return '';
-  const target = plain(formatTargetName(via));
+  const target = plain(nameCallee(via, caller, context));
   if (failureClass === 'pool') return `It waited for a free connection to ${target}, and the pool is exhausted.`;
   return failureClass === 'timeout' ? `It mostly waited for ${target}.` : `It failed on a call to ${target}.`;
 }
 
 /** Describes the worst route for each error, and only names the other routes. */
-export function formatRoutes(routes: readonly RouteSymptoms[]): string {
+export function formatRoutes(routes: readonly RouteSymptoms[], context: Context): string {
   const named = routes.filter(([first], rank) => rank === 0 || first?.route !== ANY_ROUTE);
   const byError = Map.groupBy(named, (symptoms) =>
     [findCommonestFailure(symptoms)?.class, findErrorPlace(findCommonestFailure(symptoms))].join(),
   );
   const described = Array.from(byError.values(), ([worst = []]) => worst).slice(0, DESCRIBED_ROUTES_MAX);
   const others = named.filter((symptoms) => !described.includes(symptoms)).map(([first]) => plain(first?.route ?? ''));
-  return joinSentences(...described.map(formatRoute), others.length > 0 && `Also failing: ${formatNames(others)}.`);
+  return joinSentences(
+    ...described.map((symptoms) => formatRoute(symptoms, context)),
+    others.length > 0 && `Also failing: ${formatNames(others)}.`,
+  );
 }
 
 /** Names the route or operation behind an exhausted pool, a busy event loop or a timeout. */
@@ -235,6 +244,9 @@ function formatWorkTitle({ service, routes, blame }: CauseOf<'work'>, facts: Fac
   return label === undefined ? title : `${title} (${label})`;
 }
 
+/** A lead is a call or a caught error that could explain a failure. */
+const LEAD: Sign = { ...FAILING_OR_SLOW_CALL, kinds: [...FAILING_OR_SLOW_CALL.kinds, 'caught-errors'] };
+
 export const wordWork: Wording<'work'> = (cause, context) => {
   const { service, routes, blame } = cause;
   const [worstRoute = []] = routes;
@@ -247,26 +259,28 @@ export const wordWork: Wording<'work'> = (cause, context) => {
     ? findRolloutBeforeLoss(service, gradual, context.facts)
     : findSuspectedRollout(service.name, members, datedRoutes, context.facts);
   const hasNothingToPointTo = blame === 'unknown' && rollout === undefined && !hasError(failure) && !failure?.via;
-  const unseen = isAnyBlindTo(members, ['calls', 'unfinished', 'caught-errors'], context.facts)
-    ? `cannot see all errors and calls of ${service.name}`
-    : 'saw no error and no failing call';
+  const unseen = wordSighting(lookFor(LEAD, members, context.facts), {
+    seen: 'saw no error, and cannot tie these failures to the calls that are failing or slow',
+    absent: 'saw no error and no failing call',
+    unknown: `cannot see all errors and calls of ${service.name}`,
+  });
   const words = {
     title: formatWorkTitle(cause, context.facts),
     reason: joinSentences(
-      formatRoutes(routes),
+      formatRoutes(routes, context),
       formatBackground(service, failure ?? {}, context),
       hasNothingToPointTo && `The cause is unknown: Muster ${unseen}.`,
     ),
-    advice: ADVICE_BY_BLAME[blame](service, failure, listNodeIds(members), context.facts),
+    advice: ADVICE_BY_BLAME[blame](service, failure, listNodeIds(members), context),
   };
   return mentionRollout(words, rollout);
 };
 
-export const wordVersion: Wording<'version'> = (cause, { facts }) => {
+export const wordVersion: Wording<'version'> = (cause, context) => {
   const { service, symptoms } = cause;
   const { rollout, members } = cause.version;
   const { route, own: onNew, previous: onOld } = rollout.blame;
-  const reportedRoutes = members.flatMap((member) => getFreshReport(member, facts)?.routes ?? []);
+  const reportedRoutes = members.flatMap((member) => getFreshReport(member, context.facts)?.routes ?? []);
   const failure = findCommonestFailure(reportedRoutes.filter((report) => isBlamedRoute(cause, report)));
   const otherRoutes = groupByRoute(filterByKind('failed', symptoms)).filter(
     (other) => findCommonestFailure(other)?.at !== failure?.at,
@@ -280,7 +294,7 @@ export const wordVersion: Wording<'version'> = (cause, { facts }) => {
     reason: joinSentences(
       failure && asSentence(formatFailure(failure)),
       `Since ${rollout.isRollback ? 'the rollback' : 'its rollout'} ${formatSeconds(rollout.agoMs)} ago, ${newFigures}, against ${oldFigures}.`,
-      formatRoutes(otherRoutes),
+      formatRoutes(otherRoutes, context),
     ),
     advice: adviseOnRelease(service.name, rollout),
   };
@@ -314,7 +328,7 @@ export const wordClient: Wording<'client'> = (cause, context) => {
   const via = clients[0]?.to;
   const count = sumBy(clients, (client) => client.overdue + countFailuresOrStreak(client.failures));
   const words = wordMissingReplyPartition(clients, context.facts) ?? {
-    title: `${service.name} ${CLIENT_FAULTS[fault].state} ${formatTargetName(via ?? '')}`,
+    title: `${service.name} ${CLIENT_FAULTS[fault].state} ${nameCallee(via, service, context)}`,
     reason: joinSentences(
       `${formatCount(count, 'call')} on ${formatNames(listNodeIds(members))} ${CLIENT_FAULTS[fault].outcome}.`,
       formatBackground(service, { class: fault, via }, context),

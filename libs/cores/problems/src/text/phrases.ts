@@ -2,6 +2,7 @@
 import { asSentence, formatCount, formatMs, formatNumber, plain, rewordStored, formatShare } from '@muster/explain';
 import { isHandler, isJob, isOtherRelease } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
+import type { Sighting } from '../input/observation.js';
 import { type Trait, TRAITS } from '../topology/members.js';
 import type { Service } from '../topology/topology.js';
 import { nameTrait } from '../verdict/suspects.js';
@@ -14,6 +15,10 @@ export const listNodeIds = (members: readonly Pick<Watched, 'nodeId'>[]): string
 /** Joins the sentences that are present. */
 export const joinSentences = (...sentences: readonly (string | false | undefined)[]): string =>
   sentences.filter(Boolean).join(' ');
+
+/** Chooses a sentence about a fact. Each of the three cases needs its own, so that a missing record never reads as "none". */
+export const wordSighting = (sighting: Sighting, sentences: Readonly<Record<Sighting, string>>): string =>
+  sentences[sighting];
 
 /** Formats a duration that is only an estimate. */
 export const formatRoughMs = (ms: number): string => (ms < 1 ? 'less than 1 ms' : `about ${formatMs(ms)}`);

@@ -33,14 +33,14 @@ export const judgeUnheld: Judge<'unheld'> = ({ symptoms }) => {
 };
 
 /** Without a former reader, the problem goes to the sender, whose team knows who should answer. */
-export const judgeUnread: Judge<'unread'> = ({ destinations, target, formerReader }) => {
+export const judgeUnread: Judge<'unread'> = ({ destinations, target, receiver }) => {
   const senders = listCallingServices(target.failing);
   return {
     kind: 'failing',
     fault: 'no-subscriber',
-    suspect: formerReader ? blameService(formerReader.name) : blameDestinations(destinations),
-    service: formerReader?.name ?? (senders.length === 1 ? senders[0] : undefined),
-    members: formerReader ? [] : target.failing.map(({ from }) => from),
+    suspect: receiver ? blameService(receiver.name) : blameDestinations(destinations),
+    service: receiver?.name ?? (senders.length === 1 ? senders[0] : undefined),
+    members: receiver ? [] : target.failing.map(({ from }) => from),
   };
 };
 

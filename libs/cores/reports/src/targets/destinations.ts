@@ -4,15 +4,8 @@
  */
 import type { CallReport } from '@muster/contracts';
 import { isServing } from '@muster/explain';
-import { DESTINATION, type Member } from './addresses.js';
+import { type Address, addressIn, DESTINATION, type Member, type Owner } from './addresses.js';
 import type { Report, ReportsView } from '../view.js';
-
-export interface Receivers {
-  /** Maps the URL of a message pattern or queue to the service that receives its messages. */
-  readonly byDestination: ReadonlyMap<string, string>;
-  /** Maps `tcp://HOST:PORT` to the receiving service, for messages that are sent directly and not through a broker. */
-  readonly byPeer: ReadonlyMap<string, string>;
-}
 
 interface Subscriptions {
   readonly servicesByDestination: Map<string, Set<string>>;
@@ -36,18 +29,28 @@ export function isReaderOf({ to, destination }: CallReport, report: Report | und
   return seats.some(({ topics }) => topics.has(destination?.name ?? ''));
 }
 
-export function findReceivers(members: readonly Member[], reports: ReportsView): Receivers {
+/**
+ * Maps the URL of each pattern or queue to the service that receives its messages. Messages that pass no broker also
+ * map `tcp://HOST:PORT`. If no member subscribes to their pattern, the service at that address is their receiver.
+ */
+export function findReceivers(
+  members: readonly Member[],
+  reports: ReportsView,
+  findOwner: (address: Address) => Owner | null,
+): Map<string, string> {
   const subscriptions = collectSubscriptions(members, reports);
-  const byDestination = new Map<string, string>();
-  const byPeer = new Map<string, string>();
+  const receivers = new Map<string, string>();
   for (const [url, services] of subscriptions.servicesByDestination) {
     const receiver = chooseReceiver([...services], subscriptions);
     if (receiver === undefined) continue;
-    byDestination.set(url, receiver);
-    const peer = subscriptions.peerByDestination.get(url);
-    if (peer !== undefined) byPeer.set(peer, receiver);
+    for (const known of [url, subscriptions.peerByDestination.get(url) ?? url]) receivers.set(known, receiver);
   }
-  return { byDestination, byPeer };
+  for (const [url, peer] of subscriptions.peerByDestination) {
+    const address = addressIn(peer);
+    const receiver = receivers.get(url) ?? (address && findOwner(address))?.service ?? receivers.get(peer);
+    if (receiver !== undefined) receivers.set(url, receiver);
+  }
+  return receivers;
 }
 
 function collectSubscriptions(members: readonly Member[], reports: ReportsView): Subscriptions {

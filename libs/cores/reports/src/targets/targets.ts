@@ -13,7 +13,7 @@ import {
   type Owner,
   createOwnerFinder,
 } from './addresses.js';
-import { findReceivers, type Receivers } from './destinations.js';
+import { findReceivers } from './destinations.js';
 import {
   findLargestGroup,
   selectOutageReports,
@@ -127,6 +127,7 @@ export function copyCalls(from: Member, call: CallReport, server: Calls['server'
   return {
     from,
     to: call.to,
+    peer: call.peer,
     destination: call.destination,
     n: call.n,
     ms: call.ms,
@@ -232,19 +233,18 @@ export function createResolver(
   targets: Map<string, Target>,
 ): Resolver {
   const cache = new Map<string, Resolved | null>();
-  let findOwner: ReturnType<typeof createOwnerFinder> | undefined;
-  let receivers: Receivers | undefined;
+  const findOwner = createOwnerFinder(members);
+  let receivers: ReadonlyMap<string, string> | undefined;
   const findReceiver = (url: string): Owner | null => {
     if (!isDestination(url) && !url.startsWith('tcp:')) return null;
-    receivers ??= findReceivers(members, reports);
-    const service = receivers.byDestination.get(url) ?? receivers.byPeer.get(url);
+    receivers ??= findReceivers(members, reports, findOwner);
+    const service = receivers.get(url);
     return service === undefined ? null : { service };
   };
   const resolve: Resolver = (url) => {
     const receiver = findReceiver(url);
     const address = addressIn(url) ?? (receiver && { scheme: DESTINATION, place: url });
     if (address === null) return null;
-    findOwner ??= createOwnerFinder(members);
     const owner = findOwner(address) ?? receiver;
     const service = owner?.service ?? null;
     const key = service === null ? `dependency/${address.place}` : `service/${service}`;

@@ -18,9 +18,14 @@ export function isSubscribed(calls: CallReport, members: readonly Member[], repo
   return members.some((member) => isPresent(member) && isReaderOf(calls, reports.findReport(member)));
 }
 
-/** An error reply shows that somebody reads, so only messages that wait or time out count. */
-const awaitsNamedReply = ({ destination, overdue, failures }: CallReport): boolean =>
-  destination !== undefined && (overdue !== undefined || failures?.class === 'timeout');
+/** True if NestJS or NATS has answered that the pattern has no handler. */
+export const lacksHandler = ({ failures }: CallReport): boolean =>
+  /There (?:is no matching message handler|are no subscribers listening)/.test(failures?.error ?? '');
+
+/** Any other error reply shows that somebody reads, so it does not count. */
+const awaitsNamedReply = (call: CallReport): boolean =>
+  call.destination !== undefined &&
+  (call.overdue !== undefined || call.failures?.class === 'timeout' || lacksHandler(call));
 
 /**
  * True if the sender has stopped sending there, which is one of the two repairs. A pause in its traffic is none, so its

@@ -27,7 +27,7 @@ export interface CaughtError {
   readonly isKnownFault: boolean;
 }
 
-interface Refusal {
+export interface Refusal {
   readonly route: string;
   readonly error: CountedError;
   readonly atMs: number;
@@ -116,6 +116,11 @@ export class ServiceErrors {
         }
       }
     return caught;
+  }
+
+  /** Lists the errors behind the refusals of about the last minute, the oldest first. */
+  listRefusals(): readonly Refusal[] {
+    return this.refusals;
   }
 
   /**
