@@ -71,6 +71,14 @@ describe('refusals of a twentieth of the requests', () => {
   });
 });
 
+test('eight of sixty clients that lose their sessions are sent, with their number, by a service that has just begun', () => {
+  const world = new AnsweringWorld({ shop: { 'GET /cart': { 200: 4, served: 60 } } });
+  world.run(150, 5);
+  world.change('shop', { 'GET /cart': { 200: 3.6, 401: 0.4, served: 60, hurt: 8 } });
+  world.run(50);
+  expect(world.open).toMatchObject([{ impact: expect.stringMatching(/return 401\. About 8 clients/) }]);
+});
+
 test('refusals of all requests of the one busy client are a warning after three minutes', () => {
   const world = play({ 200: 3, served: 20 }, { 200: 0.02, 401: 3, hurt: 1 }, 120);
   expect(world.sent).toEqual([]);

@@ -78,7 +78,7 @@ export function findGradualFailures(
       isEstablished: isMaterial,
       // A share that rests on few failures is too high by chance, because its time begins with a failure.
       isInDoubt: loss.lost < MANY_FAILURES.count,
-      isOnTop: loss.clients?.ofMany === 1,
+      isOnTop: loss.clients?.ofMany === 1 || ofRoute.some(({ isOnTop }) => isOnTop),
       isStuck: false,
       isMarked: false,
       sinceUnixMs: convertToUnixMs(loss.sinceMs, facts),

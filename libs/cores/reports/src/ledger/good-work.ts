@@ -161,10 +161,12 @@ export class GoodWork implements Sibling, RejectionRules, Circumstances<Answers>
   /** Work that stays away may have been refused before its route, so the earlier row of that form applies first. */
   private get absenceRules(): AbsenceRules {
     const acceptedAfterMs = this.isStray ? Infinity : STEADY.historyMs;
+    // Strays are further evidence, so half as many missing visits are enough to look for them.
+    const visitSize = Math.max(1, this.usual.visits.size / 2);
     return {
       form: 'rejected',
       acceptedAfterMs,
-      visitSize: this.usual.visits.size,
+      visitSize,
       judge: (gap) => this.settleGap(gap),
     };
   }

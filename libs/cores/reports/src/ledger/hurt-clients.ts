@@ -111,10 +111,12 @@ export class HurtClients<S extends Step> {
     });
     rise.losers = addLosers(rise.losers, losers);
     rise.clients += clients;
-    rise.sum = Math.min(2 * CLIENTS.evidence, rise.sum + this.weigh(clients, count, series.goodPerMs));
+    // Each usual loser is a further chance for a false alarm, so a series that has many needs more evidence.
+    const needed = CLIENTS.evidence + Math.log(Math.max(1, this.usual.clients / CLIENTS.usualMax));
+    rise.sum = Math.min(2 * needed, rise.sum + this.weigh(clients, count, series.goodPerMs));
     if (losers !== undefined) rise.lastingMs = rise.work.ms;
     const tally = series.tally(rise.work);
-    if (rise.sum >= CLIENTS.evidence && this.isLoss(tally, series)) return rise.work;
+    if (rise.sum >= needed && this.isLoss(tally, series)) return rise.work;
     if (rise.sum > 0 && this.usual.count >= PERIOD.count && rise.work.ms < PLATEAU.ms) return undefined;
     this.learn(tally.count, rise.clients, rise.work.ms);
     this.rise = undefined;
@@ -138,10 +140,8 @@ export class HurtClients<S extends Step> {
   /** Returns the log-likelihood ratio of a rise, for so many new clients in so much work. */
   private weigh(clients: number, count: number, goodPerMs: number): number {
     // Where each client asks for much, even a large loss has few new clients for each piece of work.
-    const more = Math.min(
-      CLIENTS.more,
-      (CLEAR_SHARE * Math.max(HANDFUL, this.served)) / (goodPerMs * CLIENTS.servedMs),
-    );
+    const servedCount = Math.min(this.usual.count, goodPerMs * CLIENTS.servedMs);
+    const more = Math.min(CLIENTS.more, (CLEAR_SHARE * Math.max(HANDFUL, this.served)) / servedCount);
     const usual = Math.max(more / CLIENTS.timesMax, (this.usual.clients + RISE.unseen) / (this.usual.count + 1));
     const risen = Math.max(RISE.harmlessTimes * usual, usual + more);
     return clients * Math.log(risen / usual) - (risen - usual) * count;

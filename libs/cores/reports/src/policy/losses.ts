@@ -39,12 +39,13 @@ export const REPLACED = {
 };
 /**
  * These values decide when more clients lose than chance explains. They were tuned on real access logs.
- * - `evidence`: this log-likelihood ratio is needed. Chance reaches it less than once a day on those logs.
+ * - `evidence`: this log-likelihood ratio is needed, with up to `usualMax` usual losers in a day. Chance then reaches it
+ *   less than once a day.
  * - `more`: the test looks for this many more new losers in each piece of work, which is a small loss on a quiet route.
  * - `timesMax`: one loser counts as this many times as likely in a loss at most, because rare errors come in clusters.
  * - `servedMs`: members count the clients that they have served within about this time.
  */
-export const CLIENTS = { evidence: 8, more: 0.03, timesMax: 50, servedMs: 900_000 };
+export const CLIENTS = { evidence: 8, usualMax: 200, more: 0.03, timesMax: 50, servedMs: 900_000 };
 /**
  * These values say how the size of a visit is learned.
  * - `sizeMax`, `growthMax`: one period counts as visits of at most this size, and this many times the learned size. A
