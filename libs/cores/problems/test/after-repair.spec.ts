@@ -122,3 +122,18 @@ describe('a small rise of failures', () => {
     expect(findOpening(300)).toBeLessThan(0);
   });
 });
+
+test.each([
+  [6, 'warning: orders is slow: waiting for the pool of connections to PostgreSQL at db:5432'],
+  [60, 'warning: PostgreSQL at db:5432 is slow'],
+])('at a full pool, queries that take %i ms instead of 3 are sent as "%s"', (ms, told) => {
+  const world = new TimedWorld();
+  const work = (call: { ms: number; poolMs?: number }, seconds: number): void => {
+    world.programs['orders'] = { perSecond: 100, piece: () => ({ cpuMs: 0.1, calls: [{ to: DB, n: 2, ...call }] }) };
+    world.run(seconds);
+  };
+  world.start('orders', 1);
+  work({ ms: 3 }, 120);
+  work({ ms, poolMs: 400 }, 70);
+  expect(world.open.map(({ severity, title }) => `${severity}: ${title}`)).toEqual([told]);
+});

@@ -26,7 +26,7 @@ describe.each([true, false])('with context %s', (hasContext) => {
     world.change('payments', PAY, park(1 / 3));
     world.run(60);
     expect(titles(world)).toEqual([`critical: ${TITLE}`]);
-    expect(world.open[0]?.reason).toMatch(/handler Payments\.pay .*usually none.*TypeError.*no member read parked/);
+    expect(world.open[0]?.reason).toMatch(/handler Payments\.pay .*usually under 1%.*TypeError.*no member read parked/);
     world.run(1800, 5);
     expect(world.sent).toEqual(['opened service/payments']);
     world.change('payments', PAY, park(0));

@@ -162,6 +162,9 @@ test.each<[Partial<Environment>, string | undefined]>([
   [{ variables: undefined, libraries: 'knex@3.0.0' }, undefined],
   [{ variables: 'PORT', isTruncated: true }, 'KEY is no longer set'],
   [{ variables: 'A B KEY PORT' }, 'REDIS_URL is no longer set; A and B are newly set'],
+  [{ variables: 'KEY PORT REDIS_URL error_file exec_interpreter node_version script' }, undefined],
+  [{ variables: 'KEY PORT REDIS_URL exec_interpreter http_proxy script' }, 'http_proxy is newly set'],
+  [{ variables: 'KEY PORT REDIS_URL script' }, 'script is newly set'],
   [{ node: '24.2.0', libraries: 'pg@8.2.0' }, 'Node went from 22.1.0 to 24.2.0; pg went from 8.1.0 to 8.2.0'],
 ])('the message about a bug after a restart with %j says: %s', (changed, text) => {
   restart(works(CACHE), changed, BUG);

@@ -10,7 +10,6 @@ type WithReports = Pick<Facts, 'reports'>;
 // A core takes only types from the contracts, so the limits of a heartbeat are repeated, and typed by their originals.
 const CALL_TARGETS_MAX: typeof Contracts.CALL_TARGETS_MAX = 32;
 const FAILING_ROUTES_MAX: typeof Contracts.FAILING_ROUTES_MAX = 8;
-const WAITING_ROUTES_MAX: typeof Contracts.WAITING_ROUTES_MAX = 3;
 const SUBSCRIPTIONS_MAX: typeof Contracts.SUBSCRIPTIONS_MAX = 250;
 
 /**
@@ -44,17 +43,11 @@ export const FAILING_OR_BLOCKED_WORK: Sign = {
   isFull: hasFullRoutes,
 };
 
-export const FAILING_OR_BLOCKED_HANDLER: Sign = {
-  kinds: [...FAILING_OR_BLOCKED_WORK.kinds, 'handler-failures'],
-  isIn: ({ routes, waiting }) => [...routes, ...waiting].some(({ route }) => isHandler(route)),
-  isFull: (report) => hasFullRoutes(report) || report.waiting.length >= WAITING_ROUTES_MAX,
-};
-
-export const FAILING_HANDLER: Sign = {
+export const describeFailingHandler = (topic: string): Sign => ({
   kinds: ['handler-failures'],
-  isIn: ({ routes }) => routes.some(({ route }) => isHandler(route)),
+  isIn: ({ routes }) => routes.some(({ route }) => isHandler(route) && route.endsWith(` ${topic}`)),
   isFull: hasFullRoutes,
-};
+});
 
 /** Only calls for which work could wait count. */
 export const FAILING_OR_SLOW_CALL: Sign = {

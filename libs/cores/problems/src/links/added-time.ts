@@ -11,6 +11,7 @@ import {
   computeConcurrency,
   createUse,
   GROWN_TIMES,
+  HELD_BACK,
   noTotals,
   POOL_HOLDER_TIMES,
   sumBy,
@@ -79,6 +80,16 @@ export const computeWorkRate = ({ n, spanMs }: Totals): number => divideOrZero(n
 export const computeMeanDurationMs = ({ ms, n }: Pick<Totals, 'ms' | 'n'>): number => divideOrZero(ms, n);
 const computeThreadMs = ({ cpuMs, runQueueMs }: Totals): number => cpuMs + runQueueMs;
 
+/** True if calls take so little longer than usual that a busier server explains it, as with 6 ms instead of 3. */
+export const isTrifle = (nowMs: number, usualMs: number): boolean =>
+  nowMs < HELD_BACK.times * usualMs && nowMs < usualMs + HELD_BACK.moreMs;
+
+/** Returns the factor by which the calls have become slower, or 1 if that is a trifle. */
+const computeDelayGrowth = (wait: Wait): number =>
+  isTrifle(computeMeanDurationMs(wait.now), computeMeanDurationMs(wait.usual))
+    ? 1
+    : computeGrowth(wait, computeMeanDurationMs);
+
 /** Returns the share of the time in which the main thread was running or waiting for a CPU. */
 export const computeThreadShare = (totals: Totals): number => divideOrZero(computeThreadMs(totals), totals.spanMs);
 
@@ -136,18 +147,24 @@ export function analyzeAddedTime(
   const waitedMs = sumBy(waits, (other) => (other.addedMs >= CLEAR_SHARE * addedMs ? other.addedMs : 0));
   if (wait === undefined || waitedMs < addedMs / 2)
     return { fault: trafficGrowth >= SURGE_TIMES ? 'traffic' : 'unknown', addedMs };
-  const fault = findFaultOfCalls(wait, trafficGrowth);
+  const fault = findFaultOfCalls(wait, trafficGrowth, hasCallsByWork && !slow.includes(load));
+  if (fault === 'unknown') return { fault, addedMs };
   if (fault !== 'pool') return { fault, addedMs, wait };
   return { addedMs, ...analyzePool(wait, listWaits(allWork, findTarget), trafficGrowth) };
 }
 
-function findFaultOfCalls(wait: Wait, trafficGrowth: number): Fault {
+/** `isOfRoutes` is false if the calls are those of all work together. */
+function findFaultOfCalls(wait: Wait, trafficGrowth: number, isOfRoutes: boolean): Fault {
   const { now, usual } = wait;
   const callCountGrowth = usual.n > 0 ? now.n / usual.n : Infinity;
   if (trafficGrowth >= Math.max(SURGE_TIMES, callCountGrowth)) return 'traffic';
   const isMostlyAtServer = now.poolMs - usual.poolMs <= now.ms - usual.ms;
   if (!isMostlyAtServer) return 'pool';
-  return callCountGrowth > Math.max(computeGrowth(wait, computeMeanDurationMs), GROWN_TIMES) ? 'calls' : 'target';
+  const delayGrowth = computeDelayGrowth(wait);
+  const hasMoreCalls = callCountGrowth > Math.max(delayGrowth, GROWN_TIMES);
+  // Over all work, the calls also grow if the routes that always make one get a larger part of the traffic.
+  if (hasMoreCalls && (isOfRoutes || now.n > GROWN_TIMES * wait.workCount)) return 'calls';
+  return delayGrowth > (hasMoreCalls ? GROWN_TIMES : 1) ? 'target' : 'unknown';
 }
 
 /** Finds out why the event loop is busy. Returns undefined if the busy loop does not explain the added time. */
@@ -182,7 +199,7 @@ function analyzePool(
   const fault = findMostGrown([
     ['traffic', trafficGrowth],
     ['calls', keepsConnectionBusy(poolCalls) ? computeGrowth(poolCalls, ({ n }) => n) : 1],
-    ['target', keepsConnectionBusy(poolCalls) ? computeGrowth(poolCalls, computeMeanDurationMs) : 1],
+    ['target', keepsConnectionBusy(poolCalls) ? computeDelayGrowth(poolCalls) : 1],
   ]);
   if (fault !== undefined) return { fault, wait: { ...poolCalls, addedMs: wait.addedMs } };
   // If calls to some target have become slow, that target is blamed instead of the pool. A transaction keeps its

@@ -5,7 +5,7 @@
 import type { TroubledOperation } from '@muster/contracts';
 import { type Calls, CLEAR_SHARE, GROWN_TIMES, HANDFUL, computeTargetState, sumBy, type Target } from '@muster/reports';
 import { type Facts, getFreshReport } from '../input/facts.js';
-import { computeMeanDurationMs } from './added-time.js';
+import { computeMeanDurationMs, isTrifle } from './added-time.js';
 
 /** Names the service that runs an operation, and the route if the route is known. */
 export interface Owned {
@@ -99,7 +99,8 @@ export function findSlowOperation(
   limitMs: number,
   slowRoutes: readonly string[],
 ): SlowOperation | undefined {
-  const isQuick = (operation: Timed): boolean => computeMeanDurationMs(operation) <= limitMs;
+  const isQuick = (operation: Timed): boolean =>
+    computeMeanDurationMs(operation) <= limitMs || isTrifle(computeMeanDurationMs(operation), operation.usualMs ?? 0);
   // An operation that is no slower than usual counts only if one of the slow routes runs it, because that route may
   // have begun to run the operation only now.
   const mayBeNew = ({ usualMs, route = '' }: Timed): boolean => usualMs !== undefined || slowRoutes.includes(route);

@@ -41,12 +41,11 @@ export function findRefusals(calls: readonly Calls[], receiver: Service, facts: 
   const ofHandlers = (baselines?.errors.listRefusals() ?? []).filter(({ route }) => isAwaitedHandler(route));
   // An `RpcException` reaches the sender as it is, and is no failure there.
   const masked = ofHandlers.filter(({ error }) => error.name !== 'RpcException');
-  const refusedCount =
-    ofHandlers.length > 0
-      ? sumBy(masked, ({ error }) => error.refused?.n)
-      : sumBy(receiver.expected, (member) => getFreshReport(member, facts)?.refusedCount);
-  if (refusedCount < Math.max(1, sumBy(calls, ({ failures }) => failures?.failed) / 2)) return undefined;
   const countRefused = (group: typeof masked): number => sumBy(group, ({ error }) => error.refused?.n);
+  // The totals are reported sooner than the errors, but they include the refusals that are not masked.
+  const latestCount = sumBy(receiver.expected, (member) => getFreshReport(member, facts)?.refusedCount);
+  const maskedCount = countRefused(masked) + Math.max(0, latestCount - countRefused(ofHandlers));
+  if (maskedCount < Math.max(1, sumBy(calls, ({ failures }) => failures?.failed) / 2)) return undefined;
   const [commonest] = [...Map.groupBy(masked, ({ route, error }) => `${route} ${error.name}`).values()].sort(
     (left, right) => countRefused(right) - countRefused(left),
   );

@@ -17,6 +17,7 @@ import {
   type TrackedProblem,
 } from './conditions.js';
 import { isOtherFault } from './history.js';
+import { isSlowdown } from '../input/past.js';
 import type { UpkeepContext } from './log-upkeep.js';
 import type { ProblemEdit, ProblemState } from './problem-state.js';
 import { isSameSymptom } from './symptom-ids.js';
@@ -111,12 +112,14 @@ const hasFaultWithoutRepair = ({ faultKind }: TrackedProblem): boolean =>
   faultKind !== undefined && faultKind !== 'recovering' && findRepair(faultKind) === undefined;
 
 /** Makes a problem active again that was over, or that was merged into another problem. */
-export function resumeProblem(stored: Problem, atUnixMs: number): Problem {
+export function resumeProblem(stored: Problem, finding: Finding, atUnixMs: number): Problem {
   const { closedAtUnixMs = atUnixMs, partOf, ...problem } = stored;
   if (partOf !== undefined) return addToTimeline(problem, [{ atUnixMs, ...wordOutlasting(partOf) }]);
   // A very short pause does not count as a return, because the measurements still contain the
   // errors from before the pause.
-  const isReturn = Math.abs(atUnixMs - closedAtUnixMs) >= WINDOW_MS / 2;
+  const hasPaused = Math.abs(atUnixMs - closedAtUnixMs) >= WINDOW_MS / 2;
+  // Nor does a slowdown that follows a failure, because that pause is only the time that it takes to detect.
+  const isReturn = hasPaused && (isSlowdown(stored) || !isSlowdown(finding));
   const resumed = isReturn ? { ...problem, returns: countReturn(stored, atUnixMs) } : problem;
   return addToTimeline(resumed, [{ atUnixMs, ...RETURNED }]);
 }

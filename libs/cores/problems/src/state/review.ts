@@ -120,7 +120,7 @@ function reviewWithFinding(
   // then opens a new problem for the finding.
   if (wasOver && isUnrelatedFinding(stored, finding, state, context))
     return { edits: [{ kind: 'close', problem: stored }] };
-  const updated = recordFinding(wasOver ? resumeProblem(stored, nowUnixMs) : stored, finding, nowUnixMs);
+  const updated = recordFinding(wasOver ? resumeProblem(stored, finding, nowUnixMs) : stored, finding, nowUnixMs);
   const forms = { stored, previous, toStore: updated, current: buildCurrentForm(updated, finding) };
   const { toStore, current, hasTrackingChanged } = trackProblem(forms, context);
   if (updated !== stored) return { edits: [{ kind: 'put', problem: toStore }], present: current };

@@ -1,10 +1,9 @@
 /** Words the records that a handler passes on to another topic after an error. */
-import type { RouteReport } from '@muster/contracts';
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
 import { formatFailure } from '@muster/report-texts';
 import { formatWork } from '@muster/reports';
 import type { Facts } from '../input/facts.js';
-import { FAILING_HANDLER, lookFor, type Sign } from '../input/observation.js';
+import { describeFailingHandler, lookFor } from '../input/observation.js';
 import type { DeadLettersSymptom } from '../symptoms/loss.js';
 import { filterByKind } from '../symptoms/symptom.js';
 import { findRolloutAtOnset } from '../topology/rollouts.js';
@@ -22,9 +21,7 @@ function formatReaders({ loss: { to }, readers, isRetried }: DeadLettersSymptom,
   const names = formatNames(readers.map(({ name }) => name));
   const members = readers.flatMap(({ expected }) => expected);
   if (!isRetried) return `In ${names}, the handler of ${to} meets errors too.`;
-  const isOfTopic = ({ route }: RouteReport): boolean => route.endsWith(` ${to}`);
-  const sign: Sign = { ...FAILING_HANDLER, isIn: ({ routes }) => routes.some(isOfTopic) };
-  return wordSighting(lookFor(sign, members, facts), {
+  return wordSighting(lookFor(describeFailingHandler(to), members, facts), {
     seen: `In ${names}, the handler of ${to} fails on some of them.`,
     absent: `In ${names}, the handler of ${to} is not failing.`,
     unknown: `Muster cannot see whether the handler of ${to} in ${names} is failing.`,

@@ -33,13 +33,7 @@ import {
 } from '@muster/reports';
 import { isBadGateway, isErrorStatus } from '../input/errors.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
-import {
-  FAILING_OR_BLOCKED_HANDLER,
-  FAILING_OR_BLOCKED_WORK,
-  isAnyBlindTo,
-  lookFor,
-  mayHideTrouble,
-} from '../input/observation.js';
+import { FAILING_OR_BLOCKED_WORK, isAnyBlindTo, lookFor, mayHideTrouble } from '../input/observation.js';
 import { mayWaitElsewhere } from '../links/by-callee.js';
 import { findResolvedName } from '../links/by-step.js';
 import type { DependencyCause } from '../links/cause.js';
@@ -250,14 +244,13 @@ export const wordRestart: Wording<'restart'> = ({ service: { name }, target }) =
   advice: `Keep a member of ${name} serving during a restart, and let its callers retry on another.`,
 });
 
-export const wordMessages: Wording<'messages'> = ({ service, target, symptoms, refusals }, { facts }) => {
-  const { name, expected } = service;
+/** No handler is called well, because an agent does not report a message that hangs while later ones are handled. */
+export const wordMessages: Wording<'messages'> = ({ service: { name }, target, symptoms, refusals }) => {
   const senders = formatNames(listCallingServices(target.failing));
   if (refusals !== undefined) return wordRefusals(name, senders, target, refusals);
   const isWaiting = symptoms.some((calls) => calls.isWaiting);
-  const way = target.failing.some(({ peer }) => peer !== undefined)
-    ? `is keeping up, then check the network from ${senders} to it`
-    : 'is still subscribed and keeping up, then check the broker';
+  const isDirect = target.failing.some(({ peer }) => peer !== undefined);
+  const way = isDirect ? `the network from ${senders} to it` : 'its subscription and the broker';
   return {
     title: `Messages from ${senders} to ${name} ${isWaiting ? 'get no reply' : 'are failing'}`,
     reason: formatTargetSummary(target),
@@ -265,14 +258,7 @@ export const wordMessages: Wording<'messages'> = ({ service, target, symptoms, r
     advice:
       !isWaiting && isErrorStatus(findCommonestFailure(target.failing))
         ? `Check the logs of ${name} for the error behind that reply, and its guards, pipes and interceptors.`
-        : joinSentences(
-            `Check that ${name} ${way}.`,
-            wordSighting(lookFor(FAILING_OR_BLOCKED_HANDLER, expected, facts), {
-              seen: '',
-              absent: 'None of its handlers is failing or blocked.',
-              unknown: 'Muster cannot see whether a handler is failing or blocked.',
-            }),
-          ),
+        : `Check that the handler in ${name} returns and keeps up, then check ${way}.`,
   };
 };
 

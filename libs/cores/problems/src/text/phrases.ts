@@ -73,9 +73,8 @@ export function formatSharedTrait(failing: readonly Watched[], members: readonly
   return '';
 }
 
-/** The share is undefined if nothing has been learned. */
+/** The share is undefined if nothing has been learned. A sample cannot show that something never happens. */
 export function formatUsualShare(share: number | undefined): string {
   if (share === undefined) return 'as since it was first seen';
-  if (share === 0) return 'usually none';
   return `usually ${share < 0.01 ? 'under 1%' : formatShare(share)}`;
 }

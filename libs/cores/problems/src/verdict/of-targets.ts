@@ -17,6 +17,7 @@ import type { Fault } from '../input/fault.js';
 import type { CauseOf } from '../links/cause.js';
 import { type KafkaAnswer, type KafkaAnswerKind, KINDS_OF_TOPIC, listKafkaAnswers } from '../links/kafka-answers.js';
 import type { CallsSymptom, CrashSymptom } from '../symptoms/symptom.js';
+import { classifyRejection } from './of-work.js';
 import {
   blameAbsentMember,
   blameConnection,
@@ -178,9 +179,9 @@ export const judgeRestart: Judge<'restart'> = ({ service: { name } }) => ({
   service: name,
 });
 
-export const judgeCallee: Judge<'messages' | 'callers'> = ({ service: { name } }) => ({
+export const judgeCallee: Judge<'messages' | 'callers'> = ({ service: { name }, refusals }) => ({
   kind: 'failing',
-  fault: undefined,
+  fault: refusals?.leading?.error.refused && classifyRejection(refusals.leading.error.refused.status),
   suspect: blameService(name),
   service: name,
 });

@@ -27,6 +27,7 @@ test.each([
   ['an acknowledgement arrives just before an improvement', 101_129],
   ['refusals follow a slowdown without a known cause', 101_520],
   ['one route becomes very slow while another has a bug', 201_736],
+  ['a database with a full disk becomes slow, which is no return', 200_110],
   ['the fault changes while the answers of PagerDuty are lost', 433],
   ['a problem ends while the answers of Alertmanager are lost', 1289],
 ])('no property is broken when %s', (_, seed) => {
