@@ -14,7 +14,7 @@ import { Coverage } from './partitions/coverage.js';
 import type { Seats } from './partitions/seats.js';
 import type { PodFacts } from './processes/pod.js';
 import type { PodEnd, PodProcess } from './processes/pod-lookups.js';
-import { LOOP_FROM } from './policy/index.js';
+import { PATTERN_FROM } from './policy/index.js';
 import {
   buildReport,
   createReceived,
@@ -94,7 +94,7 @@ export class Reports {
     const start = this.deploymentsByService.get(report.service)?.starts.takeExit(received?.start, report, nowMs);
     const targets = this.receivedByNode.get(report.nodeId)?.lastCalls?.map(({ to }) => to);
     this.crashes.add(report, { lastWords, start, targets }, nowMs);
-    const isOwnCrashLoop = !report.via && (this.crashes.find(report)?.count ?? 0) >= LOOP_FROM;
+    const isOwnCrashLoop = !report.via && (this.crashes.find(report)?.count ?? 0) >= PATTERN_FROM;
     if (isOwnCrashLoop) this.deploymentsByService.get(report.service)?.rejectRelease(readExitTags(report));
   }
 

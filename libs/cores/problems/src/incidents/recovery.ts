@@ -5,7 +5,7 @@
  * that harmed their service. The first rule in `FATE_RULES` that applies decides about a problem. If no rule
  * applies, the problem is over.
  */
-import { buildDependencyKey, JUST_ACCEPTED_MS, REMOVED_AFTER_MS, SLOW_IDLE_MS } from '@muster/reports';
+import { buildDependencyKey, IDLE_AFTER_MS, RECENT_MS, REMOVED_AFTER_MS } from '@muster/reports';
 import { type Facts, extractKeyName, type Watched } from '../input/facts.js';
 import { isHiddenFault } from '../input/fault.js';
 import { type AffectedVerdict, isSlowdown, type JudgedProblem, listConcernedKeys } from '../input/past.js';
@@ -184,13 +184,13 @@ function buildRecoveryIncident(problem: JudgedProblem, recovering: readonly Affe
 function wasJustAccepted(key: string, problem: JudgedProblem, { reports }: Facts): boolean {
   if (reports === undefined) return false;
   if (isOfUnheldPartitions(problem))
-    return reports.nowMs - reports.coverage.findAcceptedAtMs(problem.group ?? '') < JUST_ACCEPTED_MS;
+    return reports.nowMs - reports.coverage.findAcceptedAtMs(problem.group ?? '') < RECENT_MS;
   const baselines = key.startsWith('service/') ? reports.baselines.get(extractKeyName(key)) : undefined;
   const ledger = problem.kind === 'failing' ? baselines?.ledger : undefined;
   const rollouts = problem.cause?.kind === 'version' ? listRollouts(extractKeyName(key), reports) : [];
   const hidden = isHiddenFault(problem.faultKind) ? [baselines?.errors, baselines?.flows] : [];
   return [isSlowdown(problem) ? baselines : ledger, ...rollouts, ...hidden].some(
-    (learned) => reports.nowMs - (learned?.acceptedAtMs ?? -Infinity) < JUST_ACCEPTED_MS,
+    (learned) => reports.nowMs - (learned?.acceptedAtMs ?? -Infinity) < RECENT_MS,
   );
 }
 
@@ -211,7 +211,7 @@ function isUnjudged({ problem, facts, topology }: Situation): boolean {
 
 /** A coordinator that has just started has too few samples to say that an older problem is over. */
 const isOlderThanSamples = ({ openedAtUnixMs }: JudgedProblem, { nowUnixMs, sinceUnixMs }: Facts): boolean =>
-  openedAtUnixMs < sinceUnixMs && nowUnixMs - sinceUnixMs < SLOW_IDLE_MS;
+  openedAtUnixMs < sinceUnixMs && nowUnixMs - sinceUnixMs < IDLE_AFTER_MS;
 
 function isSlowdownUnjudged(problem: JudgedProblem, members: readonly Watched[], facts: Facts): boolean {
   const { nowUnixMs } = facts;

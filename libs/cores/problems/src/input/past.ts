@@ -5,7 +5,7 @@
  */
 import type { Affected, Problem, ProblemSymptom } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
-import { MARK_LASTS_MS, RECOVERY_MS } from '@muster/reports';
+import { RECENT_MS, RECOVERY_MS } from '@muster/reports';
 import type { Facts } from './facts.js';
 import { ADDRESS_FAULT, SLOW_FAULT } from './fault.js';
 
@@ -80,7 +80,7 @@ export class Past implements Memory {
       ...this.problems.map(({ key }) => key),
       ...this.problems.flatMap((problem) => listWrongAddressKeys(problem, facts)),
     ]);
-    this.openAt = new Map([...memory.openAt].filter(([, atUnixMs]) => this.agoMs(atUnixMs) < MARK_LASTS_MS));
+    this.openAt = new Map([...memory.openAt].filter(([, atUnixMs]) => this.agoMs(atUnixMs) < RECENT_MS));
     this.harmed = new Map([...memory.harmed].filter(([, { atUnixMs }]) => this.agoMs(atUnixMs) < RECOVERY_MS));
     for (const problem of this.problems) {
       this.openAt.set(problem.key, nowUnixMs);

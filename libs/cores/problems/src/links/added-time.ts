@@ -13,7 +13,6 @@ import {
   GROWN_TIMES,
   HELD_BACK,
   noTotals,
-  POOL_HOLDER_TIMES,
   sumBy,
   SURGE_TIMES,
   type Target,
@@ -205,7 +204,7 @@ function analyzePool(
   // If calls to some target have become slow, that target is blamed instead of the pool. A transaction keeps its
   // connection while it waits for such a call, and so exhausts the pool.
   const slowTarget = processWaits.find(
-    (other) => keepsConnectionBusy(other) && computeGrowth(other, computeMeanDurationMs) >= POOL_HOLDER_TIMES,
+    (other) => keepsConnectionBusy(other) && computeGrowth(other, computeMeanDurationMs) >= SURGE_TIMES,
   );
   return slowTarget === undefined ? { fault: 'pool', wait } : { fault: 'target', wait: slowTarget };
 }

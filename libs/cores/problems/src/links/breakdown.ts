@@ -1,14 +1,7 @@
 /**
  * Selects the members and the periods whose figures describe a slowdown, and has `added-time.ts` analyse those figures.
  */
-import {
-  computeConcurrency,
-  CURRENT_FIGURES_MS,
-  GROWN_TIMES,
-  isHandler,
-  SLOW_INTERVALS,
-  type SlowWork,
-} from '@muster/reports';
+import { computeConcurrency, GROWN_TIMES, isHandler, PERIOD, SLOW_INTERVALS, type SlowWork } from '@muster/reports';
 import type { Facts, Watched } from '../input/facts.js';
 import { isAnyBlindTo } from '../input/observation.js';
 import type { Context, Service } from '../topology/topology.js';
@@ -118,7 +111,7 @@ function waitsForThreads(
  * leaves out the first 10 seconds of the slowdown where that is possible.
  */
 function chooseRecentStart(beganMs: number, nowMs: number): number {
-  const preferredMs = Math.max(beganMs + SLOW_INTERVALS.ms, nowMs - CURRENT_FIGURES_MS);
+  const preferredMs = Math.max(beganMs + SLOW_INTERVALS.ms, nowMs - PERIOD.ms);
   return Math.min(nowMs - SLOW_INTERVALS.ms, preferredMs);
 }
 

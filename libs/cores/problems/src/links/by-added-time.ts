@@ -6,14 +6,13 @@
  * has an open problem, its previous verdict stays until a different verdict has lasted for a while.
  */
 import {
-  CURRENT_FIGURES_MS,
   DRASTIC,
   exceedsCount,
   GROWN_TIMES,
   isAwaitedHandler,
-  LAG_UNSEEN_MS,
   ORDINARY_SHARE,
-  OTHER_CAUSE_MS,
+  PERIOD,
+  RECENT_MS,
   SLOW_INTERVALS,
 } from '@muster/reports';
 import { buildSlowSymptom, isAfterFailure, isMedianSlow, listSlowWork } from '../symptoms/of-slow-work.js';
@@ -60,7 +59,7 @@ export class AddedTimeExplainer {
     id: string,
     breakdown: Breakdown,
     context: Context,
-    { keptMs = OTHER_CAUSE_MS, origin = breakdown } = {},
+    { keptMs = PERIOD.ms, origin = breakdown } = {},
   ): SlowVerdict {
     const { past, facts } = context;
     const previous = this.previousVerdicts.get(id);
@@ -118,7 +117,7 @@ export class AddedTimeExplainer {
     const slowHandlers = listSlowWork(service, facts).filter(({ name }) => isAwaitedHandler(name));
     // The start is moved back by about a minute, because the lag had been growing for that
     // long before its trend showed.
-    const sinceMs = facts.reports.nowMs - past.agoMs(lag.sinceUnixMs) - LAG_UNSEEN_MS;
+    const sinceMs = facts.reports.nowMs - past.agoMs(lag.sinceUnixMs) - RECENT_MS;
     const measured = computeBreakdown(service, slowHandlers, sinceMs, context);
     if (measured === undefined) return undefined;
 
@@ -153,7 +152,7 @@ export class AddedTimeExplainer {
       // A service is skipped if a failure elsewhere has recently kept its requests waiting. Those requests all end at
       // once, and make the service look slow.
       if (isAfterFailure(service, context) && context.past.heldUp.get(service.key)?.by !== service.key) return [];
-      const breakdown = computeBreakdown(service, baselines.slow, reports.nowMs - CURRENT_FIGURES_MS, context);
+      const breakdown = computeBreakdown(service, baselines.slow, reports.nowMs - PERIOD.ms, context);
       if (breakdown === undefined || computeGrowth(breakdown.load, computeMeanDurationMs) < DRASTIC.times) return [];
       const symptom = graph.add(buildSlowSymptom(service, breakdown.sinceMs, context));
       return { symptom, ...this.settleVerdict(service.key, breakdown, context) };

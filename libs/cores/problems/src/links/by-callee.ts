@@ -5,11 +5,11 @@
  */
 import type { Failures } from '@muster/contracts';
 import {
-  ASSUMED_SUCCESSES,
   type Calls,
   classifyFailure,
   CLEAR_SHARE,
   FAILURES_MIN,
+  findCommonestFailure,
   HANDFUL,
   isAwaitedHandler,
   isDestination,
@@ -19,7 +19,6 @@ import {
   sumBy,
   type Target,
   TOGETHER_MS,
-  findCommonestFailure,
 } from '@muster/reports';
 import { isBadGateway, isErrorStatus } from '../input/errors.js';
 import { type Facts, getFreshReport } from '../input/facts.js';
@@ -275,7 +274,7 @@ export interface Evidence {
  * Collects the failing calls that count against a target. Returns undefined if the failures are too few, or have ended.
  */
 export function collectEvidence(target: Target, callers: readonly CallsSymptom[], graph: Graph): Evidence | undefined {
-  const computeBadShare = (caller: CallsSymptom): number => countBadCalls(caller) / (caller.count + ASSUMED_SUCCESSES);
+  const computeBadShare = (caller: CallsSymptom): number => countBadCalls(caller) / (caller.count + HANDFUL);
   // A caller with a far lower failure share than the worst caller has only ordinary errors, and is left out.
   const highestShare = Math.max(...callers.map(computeBadShare));
   const symptoms = callers.filter((caller) => computeBadShare(caller) >= CLEAR_SHARE * highestShare);

@@ -3,7 +3,7 @@
  * The candidate is replaced if its callers have a wrong address. Candidates are merged if they are brokers of one Kafka
  * cluster, or names of one HTTP server. All other candidates are blamed as they are.
  */
-import { addressIn, CRASH_RECENT_MS, computeTargetState, type Target, findCommonestFailure } from '@muster/reports';
+import { addressIn, computeTargetState, findCommonestFailure, RECENT_MS, type Target } from '@muster/reports';
 import { isBadGateway } from '../input/errors.js';
 import { type CallsSymptom, type DependencySymptom, filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
@@ -80,7 +80,7 @@ function buildServerCause(
   if (lastCrash !== undefined && (isWorking || callers.length === 0)) {
     const address = addressIn(url ?? target?.calls[0]?.to ?? '');
     const hasRecovered = isWorking && context.past.open.has(key);
-    const isCrashOld = lastCrash.lastAgoMs > CRASH_RECENT_MS && !lastCrash.isAtStart;
+    const isCrashOld = lastCrash.lastAgoMs > RECENT_MS && !lastCrash.isAtStart;
     if (address === null || hasRecovered || isCrashOld) return undefined;
     return { kind: 'dropped', key, symptoms: [dependency], address, crashes };
   }

@@ -6,8 +6,8 @@ import {
   addressIn,
   ANSWERS_AGE_MS,
   CLEAR_SHARE,
-  CRASH_RECENT_MS,
   type Crashes,
+  RECENT_MS,
   RESTART_MS,
   SETTLING_MS,
   type Target,
@@ -157,7 +157,7 @@ function selectBlamableCrashes(
   if (graph.listMaterialAt(key).length > 0) return crashes;
   // Crashes alone open a problem only for a dependency, and only if at least two processes have crashed recently. A
   // single process that crashes on a lost connection is at fault itself.
-  const recentCount = crashes.filter(({ crash }) => crash.lastAgoMs < CRASH_RECENT_MS).length;
+  const recentCount = crashes.filter(({ crash }) => crash.lastAgoMs < RECENT_MS).length;
   const canOpenProblem = recentCount >= 2 && !key.startsWith('service/');
   if (!past.open.has(key) && !canOpenProblem) return [];
   if (!isWorkingDespiteCrashes(target, crashes)) return crashes;

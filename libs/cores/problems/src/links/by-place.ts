@@ -2,7 +2,7 @@
  * Gives one cause to members of several services that fail together in the same place, which is a host or a zone, or
  * that fail the same health check.
  */
-import { MINOR_SHARE, sumBy, TOGETHER_MIN, TOGETHER_MS } from '@muster/reports';
+import { MINOR_SHARE, PATTERN_FROM, sumBy, TOGETHER_MS } from '@muster/reports';
 import { findEarliest, findLatest, listServiceNames, type Watched } from '../input/facts.js';
 import { isBack, readLastWords, parseCheckError, readFailedCheck } from '../input/prose.js';
 import { type CallsSymptom, listMembersWithSymptoms, type Symptom } from '../symptoms/symptom.js';
@@ -84,7 +84,7 @@ function isPlaceToBlame(
   topology: Topology,
 ): boolean {
   const isWhollyLost = troubled.length === residents.length && troubled.every(isLostSilently);
-  const areEnough = (troubled.length >= TOGETHER_MIN || isWhollyLost) && troubled.length > residents.length / 2;
+  const areEnough = (troubled.length >= PATTERN_FROM || isWhollyLost) && troubled.length > residents.length / 2;
   if (!areEnough || !didTroubleBeginTogether(troubled)) return false;
   if (troubled.every((member) => member.status === 'SUSPECT' || isBack(member))) return false;
 

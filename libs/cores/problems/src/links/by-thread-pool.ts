@@ -2,7 +2,7 @@
  * Blames a member's full thread pool for the waits that it can cause. Node runs file access, hashing, compression and
  * name lookups in one small pool, so a full pool makes a healthy DNS or database look silent.
  */
-import { OVERDUE_MS, CLIENT_TIMEOUT_MS, USELESS_MS } from '@muster/reports';
+import { OVERDUE_MS, TOGETHER_MS, USELESS_MS } from '@muster/reports';
 import { hasWaited } from '../input/errors.js';
 import type { Facts, Watched } from '../input/facts.js';
 import { classifyClientFault } from '../symptoms/of-calls.js';
@@ -50,7 +50,7 @@ function waitsForThread(symptom: Symptom, facts: Facts): boolean {
  */
 function measureWaitMs(member: Watched, route: string, { reports }: Facts): number {
   const waiting = reports?.findReport(member)?.waiting.find((entry) => entry.route === route);
-  return Math.min(waiting?.ms ?? USELESS_MS, CLIENT_TIMEOUT_MS);
+  return Math.min(waiting?.ms ?? USELESS_MS, TOGETHER_MS);
 }
 
 /** Returns the symptom of a new version if all of that version's failing routes wait for the pool. */

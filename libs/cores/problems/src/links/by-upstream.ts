@@ -4,14 +4,14 @@
  * together, and in similar numbers.
  */
 import {
+  findCommonestFailure,
   HANDFUL,
-  SAME_COUNT_SHARE,
+  MINOR_SHARE,
   SETTLING_MS,
   sumBy,
   type Target,
   TOGETHER_MS,
   WINDOW_MS,
-  findCommonestFailure,
 } from '@muster/reports';
 import { isGatewayStatus } from '../input/errors.js';
 import { getFreshReport, findLatest, type Watched } from '../input/facts.js';
@@ -156,7 +156,7 @@ function isInOpenProblem({ target, callers, service }: Path, { past }: Context):
 function doCountsMatch(callers: readonly CallsSymptom[], { failed, missed }: Unaccounted): boolean {
   const badCount = countBadCalls(callers);
   const callCount = sumBy(callers, ({ count }) => count);
-  const isSame = (a: number, b: number): boolean => Math.abs(a - b) <= SAME_COUNT_SHARE * Math.max(callCount, HANDFUL);
+  const isSame = (a: number, b: number): boolean => Math.abs(a - b) <= MINOR_SHARE * Math.max(callCount, HANDFUL);
   if (missed > failed)
     return isGatewayStatus(findCommonestFailure(callers.flatMap(({ calls }) => calls))) || isSame(missed, callCount);
   // Counts of waiting calls may differ by a factor of two, because the caller and the upstream service wait for

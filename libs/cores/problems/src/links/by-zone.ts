@@ -4,7 +4,7 @@
  * from being declared DOWN at once.
  */
 import { isOwnMember } from '@muster/membership';
-import { LOST_SHARE, TOGETHER_MIN } from '@muster/reports';
+import { LOST_SHARE, PATTERN_FROM } from '@muster/reports';
 import { type Facts, listServiceNames, type Watched } from '../input/facts.js';
 import { isBack, readLastWords, readLossKind } from '../input/prose.js';
 import { isServing } from '../topology/members.js';
@@ -71,7 +71,7 @@ function findBrakedZones(members: readonly Watched[], { brakes }: Facts): Set<st
 function isNewlyLost(zone: Zone, zones: readonly Zone[]): boolean {
   // A member that reported an error before it ended is not counted, because its host was still working.
   const down = zone.lost.filter((member) => member.status === 'DOWN' && readLastWords(member) === '');
-  if (down.length < TOGETHER_MIN || down.length <= LOST_SHARE.from * zone.members.length) return false;
+  if (down.length < PATTERN_FROM || down.length <= LOST_SHARE.from * zone.members.length) return false;
   const lostServices = new Set(down.map(({ service }) => service));
   const servingElsewhere = zones.flatMap((other) => (other === zone ? [] : other.members.filter(isServing)));
   if (lostServices.size > 1) return servingElsewhere.length > 0;

@@ -1,6 +1,6 @@
 /** Decides whether a member's thread pool is full, and which calls can be held up by it. */
 import type { ThreadPool } from '@muster/contracts';
-import { type Calls, CLEAR_SHARE, POOL_FULL_MS } from '@muster/reports';
+import { type Calls, CLEAR_SHARE, NOTICEABLE_MS } from '@muster/reports';
 import type { Facts, Watched } from '../input/facts.js';
 import { hasVirtualHosts } from '../topology/hosts.js';
 
@@ -11,7 +11,7 @@ import { hasVirtualHosts } from '../topology/hosts.js';
 export function findFullPool(member: Watched, waitedMs: number, { reports }: Facts): ThreadPool | undefined {
   const pool = reports?.findReport(member)?.threadPool;
   if (pool === undefined || pool.filledBy === 'lookups') return undefined;
-  return pool.waitMs >= Math.max(POOL_FULL_MS, CLEAR_SHARE * waitedMs) ? pool : undefined;
+  return pool.waitMs >= Math.max(NOTICEABLE_MS, CLEAR_SHARE * waitedMs) ? pool : undefined;
 }
 
 /**

@@ -3,7 +3,7 @@
  * receiver last got, and every lasting change is sent, whether for the worse or for the better (ADR 024). The rule is a
  * list of cases, of which the first that applies decides.
  */
-import { FAULT_LASTS_MS, RISING_MS, UNFOLDING_MS } from '@muster/reports';
+import { RISING_MS, UNFOLDING_MS } from '@muster/reports';
 import { isPage, rankSeverity } from '../severity/severity.js';
 import { buildCulpritConditionId, buildRepairConditionId, PAGING } from '../state/conditions.js';
 import { hasSizeGrown, haveManyMoreGoneDown } from '../state/growth.js';
@@ -110,7 +110,7 @@ const mayHaveNewFault = ({ hasNewError, signsOfNewFault }: Comparison): boolean 
  * different errors while it begins and while it is being repaired.
  */
 const hasLasted = (conditionId: string, { current, nowUnixMs }: Comparison): boolean =>
-  Math.abs(nowUnixMs - (current.standing[conditionId] ?? nowUnixMs)) >= FAULT_LASTS_MS;
+  Math.abs(nowUnixMs - (current.standing[conditionId] ?? nowUnixMs)) >= RISING_MS.from;
 
 /** True if the members were still running at the last message, and have since gone down, stalled or restarted. */
 function haveRunningMembersFailed({ current: { fault, size }, lastSent }: Comparison): boolean {

@@ -5,7 +5,7 @@
  */
 import type { Problem, ProblemSymptom } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
-import { WORSE_SHARE } from '@muster/reports';
+import { WORSE } from '@muster/reports';
 import { compareWithLastSent } from '../notify/comparison.js';
 import { findWorsening } from '../notify/decision.js';
 import { buildLogEntry } from '../notify/log-entry.js';
@@ -70,7 +70,7 @@ export function hasOutgrown(problem: Problem, silence: StoredSilence, nowUnixMs:
  * the share need not also double. A share above 50% cannot double, so its silence would hide a total outage for ever.
  */
 const hasShareRisen = (problem: Problem, baseline: NotificationLogEntry): boolean =>
-  computeLastingShare(problem) >= (baseline.extent?.failedShare ?? 0) + WORSE_SHARE.more;
+  computeLastingShare(problem) >= (baseline.extent?.failedShare ?? 0) + WORSE.more;
 
 /**
  * Changes a baseline so that the return of known trouble does not count as a worsening. Expected and recurring trouble

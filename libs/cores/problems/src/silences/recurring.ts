@@ -5,7 +5,7 @@
  */
 import type { Problem } from '@muster/contracts';
 import { isAccepted } from '@muster/explain';
-import { ALWAYS_SENT_SHARE, RELAPSE_MS } from '@muster/reports';
+import { CLEAR_SHARE, RELAPSE_MS } from '@muster/reports';
 import { ABSENT_FAULT, toReleasedFault } from '../input/fault.js';
 import { FAILURE_IDS_MAX } from '../input/limits.js';
 import { readsAsCrashed } from '../input/prose.js';
@@ -135,7 +135,7 @@ function isRoutine(problem: TrackedProblem): boolean {
   const hasLostMembers = downCount !== undefined || hasCrashedVictim(problem);
   const faults = [fault, ...otherFaults.map(toReleasedFault)].map(generalizeFault);
   const isAlwaysSent = faults.some((found = '') => ALWAYS_SENT_FAULTS.includes(found)) || cause?.kind === 'version';
-  return !hasLostMembers && !isAlwaysSent && measureLoss(problem) < ALWAYS_SENT_SHARE;
+  return !hasLostMembers && !isAlwaysSent && measureLoss(problem) < CLEAR_SHARE;
 }
 
 /**

@@ -7,7 +7,7 @@
  * causes no more messages.
  */
 import type { Problem, ProblemSymptom } from '@muster/contracts';
-import { CALM_TIMES_MAX, FAULT_LASTS_MS, FLAPS_FROM_RETURNS } from '@muster/reports';
+import { CALM_TIMES_MAX, FLAPS_FROM_RETURNS, RISING_MS } from '@muster/reports';
 import { isPage } from '../severity/severity.js';
 import { type Repair, findRepair } from '../input/fault.js';
 import type { Culprit, TrackingFields } from '../verdict/verdict.js';
@@ -225,7 +225,7 @@ function markAsMissing(condition: Condition, context: TrackingContext): Conditio
 function computeCalmMs({ id, pauseMs = 0 }: Condition, closeAfterMs: number): number {
   // The condition that a repair is needed ends sooner than other conditions. If a fault gives way to another fault and
   // then returns, it thus counts as new soon enough to page again.
-  const leastMs = isRepairCondition(id) ? FAULT_LASTS_MS : closeAfterMs;
+  const leastMs = isRepairCondition(id) ? RISING_MS.from : closeAfterMs;
   return Math.max(leastMs, computeDampedCalmMs(pauseMs, closeAfterMs));
 }
 

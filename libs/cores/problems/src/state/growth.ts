@@ -3,7 +3,7 @@
  * keeps spreading causes only a few messages.
  */
 import type { Problem } from '@muster/contracts';
-import { DOWN_TIMES, LOSS_GROWS_TIMES, MEMBER_TIMES, WINDOW_MS, WORSE_SHARE } from '@muster/reports';
+import { GROWN_TIMES, WINDOW_MS, WORSE } from '@muster/reports';
 
 /** The size of a problem: how many members it names, how many of them are down, and what share of requests fails. */
 export interface Size {
@@ -42,7 +42,7 @@ export const combineSizes = (first: Size, second: Size): Size => ({
  * members that the earlier problem named, because it is no news when a member that was reported as suspect goes down.
  */
 export const haveManyMoreGoneDown = (current: Size, previous: Size): boolean =>
-  current.downCount > previous.memberCount && current.downCount >= DOWN_TIMES * previous.downCount;
+  current.downCount > previous.memberCount && current.downCount >= GROWN_TIMES * previous.downCount;
 
 /**
  * True if the number of members or the share of failed requests has clearly grown. A value must grow both by a factor
@@ -52,11 +52,11 @@ export function hasSizeGrown(current: Size, previous: Size): boolean {
   // If the earlier problem named no members, their number was unknown, so a later number does not count as growth.
   const hasMoreMembers =
     previous.memberCount > 0 &&
-    current.memberCount >= MEMBER_TIMES * previous.memberCount &&
+    current.memberCount >= WORSE.times * previous.memberCount &&
     current.memberCount > previous.memberCount + 1;
   const hasHigherShare =
-    current.failedShare >= WORSE_SHARE.times * previous.failedShare &&
-    current.failedShare >= previous.failedShare + WORSE_SHARE.more;
+    current.failedShare >= WORSE.times * previous.failedShare &&
+    current.failedShare >= previous.failedShare + WORSE.more;
   return hasMoreMembers || hasHigherShare;
 }
 
@@ -74,7 +74,7 @@ export function addShareSample(samples: readonly ShareSample[], current: ShareSa
 export function followLoss(trend: LossTrend | undefined, current: ShareSample): LossTrend {
   if (trend === undefined) return { samples: [current], grewAtUnixMs: current.atUnixMs };
   const shares = trend.samples.map(({ share }) => share);
-  const hasGrown = current.share > Math.max(...shares) && current.share >= LOSS_GROWS_TIMES * Math.min(...shares);
+  const hasGrown = current.share > Math.max(...shares) && current.share >= GROWN_TIMES * Math.min(...shares);
   return {
     samples: addShareSample(trend.samples, current),
     grewAtUnixMs: hasGrown ? current.atUnixMs : trend.grewAtUnixMs,

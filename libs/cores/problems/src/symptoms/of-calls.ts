@@ -6,17 +6,17 @@ import type { CallReport, Waiting } from '@muster/contracts';
 import {
   type Calls,
   countFailuresOrStreak,
-  CURRENT_FIGURES_MS,
   FAILURES_MIN,
   findCommonestFailure,
   GROWN_TIMES,
+  IDLE_AFTER_MS,
   isAwaitedHandler,
   isDestination,
   measureTroubleMs,
   ORDINARY_SHARE,
+  PERIOD,
   selectOutageReports,
   SERVER_FINE_BELOW_TIMES,
-  STREAK_EXPLAINS_MS,
   sumBy,
   type Target,
   WINDOW_MS,
@@ -36,7 +36,7 @@ const UNCONNECTED_CODE = /^E(?:CONNREFUSED|NOTFOUND|AI_AGAIN|(?:HOST|NET)UNREACH
 
 /** Returns the number of failures in a report, or 0 if the last failure is too old to explain anything. */
 export const countRecentFailures = ({ failures }: Pick<Calls, 'failures'>): number =>
-  (failures?.lastMs ?? 0) > STREAK_EXPLAINS_MS ? 0 : countFailuresOrStreak(failures);
+  (failures?.lastMs ?? 0) > IDLE_AFTER_MS ? 0 : countFailuresOrStreak(failures);
 export const countSlowCalls = ({ slow = 0, overdue = 0 }: Calls): number => Math.max(slow, overdue);
 export const countFailedOrSlowCalls = (calls: Calls): number => countRecentFailures(calls) + countSlowCalls(calls);
 export const countCalls = (calls: Calls): number => Math.max(calls.n, countFailedOrSlowCalls(calls));
@@ -172,7 +172,7 @@ function blocksHandler({ from, to, n, old, overdue, slow, failures }: Calls, fac
  */
 function isQueuedInOwnPool({ from, to, n, ms, old, poolMs = 0, failures }: Calls, { reports }: Facts): boolean {
   if (reports === undefined || old || failures || poolMs <= ms) return false;
-  const usualLoad = reports.baselines.get(from.service)?.load.sumUsualBefore(reports.nowMs - CURRENT_FIGURES_MS);
+  const usualLoad = reports.baselines.get(from.service)?.load.sumUsualBefore(reports.nowMs - PERIOD.ms);
   const usualCalls = usualLoad?.uses?.find((use) => use.to === to);
   if (usualLoad === undefined || !usualCalls?.n) return false;
   const rateGrowth = n / WINDOW_MS / (usualCalls.n / usualLoad.spanMs);

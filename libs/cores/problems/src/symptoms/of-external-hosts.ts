@@ -2,7 +2,7 @@
  * Finds services whose calls to external hosts fail. External hosts are the many hosts that a service takes from its
  * data, such as the webhooks of customers. Some of those hosts always fail, so they are judged only together.
  */
-import { computeGrownShare, type FailedWork, FAILURES_MIN, PERIOD, TOGETHER_MIN, WORSE_SHARE } from '@muster/reports';
+import { computeGrownShare, type FailedWork, FAILURES_MIN, PATTERN_FROM, PERIOD, WORSE } from '@muster/reports';
 import { convertToUnixMs } from '../input/facts.js';
 import type { Context } from '../topology/topology.js';
 import type { CallsSymptom, ExternalSymptom } from './symptom.js';
@@ -13,7 +13,7 @@ export function findExternalSymptoms(callSymptoms: readonly CallsSymptom[], { fa
   return Array.from(callsByService, ([service, calls]): ExternalSymptom => {
     const hosts = facts.reports?.baselines.get(service.name)?.ledger.hosts;
     const rise = hosts?.loss;
-    const isMaterial = hosts !== undefined && calls.filter(hasStreak).length >= TOGETHER_MIN && hasShareJumped(hosts);
+    const isMaterial = hosts !== undefined && calls.filter(hasStreak).length >= PATTERN_FROM && hasShareJumped(hosts);
     const sinceUnixMs = convertToUnixMs(isMaterial ? (rise?.sinceMs ?? 0) : 0, facts);
     return { kind: 'external', key: service.key, service, calls, rise, isMaterial, sinceUnixMs };
   });
@@ -26,5 +26,5 @@ function hasShareJumped({ loss, usualShare, sinceChange }: FailedWork): boolean 
   const { count, failed, ms } = sinceChange;
   const hasLasted =
     Math.min(ms, loss?.sinceMs ?? 0) >= FAILURES_MIN * PERIOD.ms && count >= FAILURES_MIN * PERIOD.count;
-  return hasLasted && failed / count >= Math.max(computeGrownShare(usualShare), usualShare + WORSE_SHARE.more);
+  return hasLasted && failed / count >= Math.max(computeGrownShare(usualShare), usualShare + WORSE.more);
 }

@@ -1,5 +1,5 @@
 /** Finds jobs, scripts and programs whose runs fail, and those that have missed their time. */
-import { type BaselinesView, RUN_MISS_OPENS_MS } from '@muster/reports';
+import { type BaselinesView, JOB_LATE, RUN_FAILURE_KEPT_MS } from '@muster/reports';
 import { extractKeyName, type Facts, isDealtWith, type Script } from '../input/facts.js';
 import type { JudgedProblem } from '../input/past.js';
 import type { Context } from '../topology/topology.js';
@@ -44,7 +44,10 @@ export function findMissedSymptoms({ facts, past }: Context): MissedSymptom[] {
   return [...(reports?.baselines ?? [])].flatMap(([service, { jobs, programs }]) =>
     [...jobs.listMissed(nowUnixMs), ...programs.listMissed(nowUnixMs)].flatMap((missed): MissedSymptom | [] => {
       const key = buildJobKey(service, missed.name);
-      const isOld = missed.isProgram === true && missed.sinceMs > RUN_MISS_OPENS_MS && !past.open.has(key);
+      const isOld =
+        missed.isProgram === true &&
+        missed.sinceMs > JOB_LATE.learned.mostMs + RUN_FAILURE_KEPT_MS &&
+        !past.open.has(key);
       if (isOld || isDealtWith(key, missed.dueAtUnixMs, facts)) return [];
       const sinceUnixMs = Math.round(missed.dueAtUnixMs);
       return { kind: 'missed', key, job: { ...missed, service }, isMaterial: true, sinceUnixMs };

@@ -1,6 +1,6 @@
 /** Finds members that are lost, unhealthy or too few, versions that fail, and processes that crash or near a limit. */
 import { roleOf } from '@muster/membership';
-import { type Crashes, isOfRollout, LOOP_FROM, LOOP_OVER_AFTER, NEAR_MS, QUICK_RETURN_MS } from '@muster/reports';
+import { type Crashes, isOfRollout, LOOP_OVER_AFTER, NEAR_MS, PATTERN_FROM, QUICK_RETURN_MS } from '@muster/reports';
 import { type Facts, findLatest, convertToUnixMs, getFreshReport, isDealtWith, type Watched } from '../input/facts.js';
 import { isBack, isScoredForFailures, readLastWords, readLossKind } from '../input/prose.js';
 import { isExcused } from '../topology/members.js';
@@ -127,7 +127,7 @@ export function findCrashSymptoms({ facts, topology }: Context): CrashSymptom[] 
     const loopOverAfterMs = Math.max(LOOP_OVER_AFTER.leastMs, LOOP_OVER_AFTER.timesGap * gapMs);
     const isOngoing = service.servingCount === 0 || lastAgoMs < loopOverAfterMs;
     const isResolved = isAtStart && isDealtWith(service.key, convertToUnixMs(lastAgoMs, facts), facts);
-    const isMaterial = isOngoing && !isResolved && (isAtStart || count >= LOOP_FROM);
+    const isMaterial = isOngoing && !isResolved && (isAtStart || count >= PATTERN_FROM);
     return {
       kind: 'crash',
       key: service.key,

@@ -1,5 +1,5 @@
 /** Finds trouble that limits what Muster itself can see: a lost bus, a lost Kafka, a backlog, or its own restart. */
-import { BUS_AWAY_MS, RESTART_SHOWN_MS } from '@muster/reports';
+import { BUS_AWAY_MS, RECENT_MS } from '@muster/reports';
 import { BUS_KEY, convertToUnixMs, RESTART_KEY } from '../input/facts.js';
 import type { Context } from '../topology/topology.js';
 import { findLimitSymptoms } from './of-limits.js';
@@ -31,7 +31,7 @@ function findOutages({ facts, past }: Context): OwnSymptom[] {
 
 /** An orderly restart within the grace period is no problem, because every upgrade needs one. */
 function findRestart({ facts: { restart, nowUnixMs, graceMs } }: Context): OwnSymptom[] {
-  if (restart === undefined || Math.abs(nowUnixMs - restart.atUnixMs) >= RESTART_SHOWN_MS) return [];
+  if (restart === undefined || Math.abs(nowUnixMs - restart.atUnixMs) >= RECENT_MS) return [];
   if (restart.wasOrderly && (restart.unwatchedMs ?? 0) < graceMs) return [];
   return [{ kind: 'unwatched', key: RESTART_KEY, restart, isMaterial: true, sinceUnixMs: restart.atUnixMs }];
 }

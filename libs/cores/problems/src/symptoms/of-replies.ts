@@ -8,14 +8,14 @@ import {
   countFailuresOrStreak,
   FAILURES_MIN,
   type Figures,
+  IDLE_AFTER_MS,
   isAwaitedHandler,
   isDestination,
   isLoss,
   MANY_FAILURES,
-  type Tally,
   selectOutageReports,
-  STREAK_EXPLAINS_MS,
   sumBy,
+  type Tally,
   type Target,
 } from '@muster/reports';
 import { hasWaited, isErrorStatus } from '../input/errors.js';
@@ -48,7 +48,7 @@ export function hasLastedInWindows({ failed, count }: Tally, id: string, past: P
 
 /** Leaves out all failures but recent timeouts, because the receiver reports the errors with which it replies. */
 function keepUnanswered({ n, overdue, failures }: Calls): Figures {
-  const hasTimedOut = failures !== undefined && hasWaited(failures) && failures.lastMs <= STREAK_EXPLAINS_MS;
+  const hasTimedOut = failures !== undefined && hasWaited(failures) && failures.lastMs <= IDLE_AFTER_MS;
   return { n, overdue, failures: hasTimedOut ? failures : undefined };
 }
 

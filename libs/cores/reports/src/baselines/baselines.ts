@@ -3,7 +3,7 @@
  * start of a process, so each heartbeat is subtracted from the next, and the difference goes to the baselines of the
  * service. The numbers of processes and series are limited, so that memory is bounded.
  */
-import type { Beat, Histogram, Results, Usage } from '@muster/contracts';
+import { type Beat, type Histogram, type Results, type Usage, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import type { Refuse } from '@muster/explain';
 import { releaseIn } from '@muster/membership';
 import type { StoredErrorSeries } from '../ledger/caught-errors/error-series.js';
@@ -12,7 +12,7 @@ import type { StoredJob } from '../jobs/job.js';
 import type { ServicePrograms, StoredPrograms } from '../jobs/service-programs.js';
 import { type Ended, Ledger, type StoredLedger } from '../ledger/ledger.js';
 import { OTHER_TARGETS, ServiceLedger, type StoredServiceLedger } from '../ledger/service-ledger.js';
-import { CLEAR_SHARE, HISTOGRAM_ROUND_MS, LOAD_SAMPLE, REPORT_FRESH_MS } from '../policy/index.js';
+import { CLEAR_SHARE, HISTOGRAM_ROUND_MS, LOAD_SAMPLE } from '../policy/index.js';
 import { computeAgeMs } from '../releases/starts.js';
 import { Series } from './series.js';
 import { findReplaced, WaitingSeries } from './series-limit.js';
@@ -290,7 +290,7 @@ export class Baselines {
       return undefined;
     }
     const wasSwept = this.sweptIncarnations.get(nodeId) === incarnation;
-    const isSeenFromStart = !wasSwept && computeAgeMs(beat) < knownMs + REPORT_FRESH_MS;
+    const isSeenFromStart = !wasSwept && computeAgeMs(beat) < knownMs + TRAFFIC_WINDOW_MS;
     const observesOwnTime = beat.observes?.includes('own-time') ?? true;
     const source: Process = {
       nodeId,

@@ -1,6 +1,6 @@
 /** This file recognizes routes that wait for events on purpose, so that such long polls are not reported as slow. */
 import { sumBy } from '../ledger/window.js';
-import { LONG_POLL_FROM_MS } from '../policy/index.js';
+import { NOTICEABLE_MS } from '../policy/index.js';
 import { isHandler, isJob } from '../ledger/routes.js';
 import { computeConcurrency } from './load.js';
 import type { SlowWork } from './series.js';
@@ -12,7 +12,7 @@ import type { Totals } from './totals.js';
  */
 export function isLongPoll({ name, now, usual }: SlowWork, usualLoad: Totals): boolean {
   if (isHandler(name) || isJob(name)) return false;
-  const isUsuallyLong = usual.ms >= LONG_POLL_FROM_MS * usual.n;
+  const isUsuallyLong = usual.ms >= NOTICEABLE_MS * usual.n;
   const usualActivity = measureActivity(usual.uses === undefined ? usualLoad : usual);
   const isUsuallyIdle = usualActivity < computeConcurrency(usual) / 2;
   const isIdleNow = measureActivity(now) < computeConcurrency(now) / 2;

@@ -3,7 +3,7 @@
  * long been unused gives way to any other. One that is in use gives way only to a series that is far busier.
  */
 import type { Histogram } from '@muster/contracts';
-import { SERIES_UNUSED_MS } from '../policy/index.js';
+import { REMOVED_AFTER_MS } from '../policy/index.js';
 import type { Series } from './series.js';
 import { computeIncrease, countEnded } from './totals.js';
 
@@ -45,7 +45,7 @@ export class WaitingSeries {
 /** Returns the series that gives its place to one that ends `perMs` pieces of work in a millisecond, on one process. */
 export function findReplaced(all: readonly Series[], perMs: number, nowMs: number): Series | undefined {
   const oldest = all.reduce((a, b) => (b.usedAtMs < a.usedAtMs ? b : a));
-  if (nowMs - oldest.usedAtMs >= SERIES_UNUSED_MS) return oldest;
+  if (nowMs - oldest.usedAtMs >= REMOVED_AFTER_MS) return oldest;
   if (perMs === 0) return undefined;
   const idlest = all.reduce((a, b) => (computeUsualPerMs(b) < computeUsualPerMs(a) ? b : a));
   return perMs > BUSIER.times * computeUsualPerMs(idlest) ? idlest : undefined;

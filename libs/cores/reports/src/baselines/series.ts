@@ -13,10 +13,10 @@ import {
   ALONE_FROM,
   COLD_START,
   HALF_LIFE_MS,
+  IDLE_AFTER_MS,
   LEVELS,
   OUTLIER_TIMES,
   SLOW_COUNT,
-  SLOW_IDLE_MS,
   SLOW_INTERVALS,
   SLOW_LASTING_MS,
   SLOW_WINDOW,
@@ -293,7 +293,7 @@ export class Series {
     const judged = this.judgeSamples(level, margins, usual).filter(({ sample }) => sample.atMs >= fromMs);
     const slowSamples = judged.filter((entry) => isSlowPart([entry], level)).map(({ sample }) => sample);
     const lastMs = slowSamples.at(-1)?.atMs ?? -Infinity;
-    if (nowMs - lastMs > SLOW_IDLE_MS) return null;
+    if (nowMs - lastMs > IDLE_AFTER_MS) return null;
     // The first samples are left out of the figures, because they also contain requests from before the slowdown began.
     const settledMs = Math.min(fromMs + SLOW_INTERVALS.ms, lastMs - SLOW_INTERVALS.ms);
     const settled = judged.filter(({ sample }) => sample.atMs >= settledMs && sample.atMs <= lastMs);

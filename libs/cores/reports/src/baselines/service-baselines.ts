@@ -2,21 +2,14 @@
  * This file holds all baselines of one service, and reviews every few seconds which of its routes, handlers and jobs
  * are slow. Every coordinator keeps these baselines, so that a new leader does not have to learn them first.
  */
+import { TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import type { LimitName } from '@muster/explain';
 import { ServiceErrors } from '../ledger/caught-errors/service-errors.js';
 import { ServiceFlows } from '../ledger/flows/service-flows.js';
 import { ServiceJobs } from '../jobs/service-jobs.js';
 import { ServicePrograms } from '../jobs/service-programs.js';
 import { ServiceLedger } from '../ledger/service-ledger.js';
-import {
-  DRASTIC,
-  HELD_BACK,
-  HOSTS_REVIEW_MS,
-  LEARNED_MS,
-  REPORT_FRESH_MS,
-  SLOW_FROM,
-  SLOW_INTERVALS,
-} from '../policy/index.js';
+import { DRASTIC, HELD_BACK, HISTOGRAM_ROUND_MS, LEARNED_MS, SLOW_FROM, SLOW_INTERVALS } from '../policy/index.js';
 import { detectExternalHosts, type IsExternal } from './external-hosts.js';
 import { Load } from './load.js';
 import { isLongPoll } from './long-polls.js';
@@ -93,7 +86,7 @@ export class ServiceBaselines {
 
   reviewHosts(nowMs: number): void {
     const { series, hostsReview } = this;
-    const everyMs = series.size === hostsReview.seriesCount ? HOSTS_REVIEW_MS : REVIEW_EVERY_MS;
+    const everyMs = series.size === hostsReview.seriesCount ? HISTOGRAM_ROUND_MS : REVIEW_EVERY_MS;
     if (nowMs - hostsReview.atMs < everyMs) return;
     this.hostsReview = { atMs: nowMs, seriesCount: series.size };
     this.isExternal = detectExternalHosts([...series.values()], nowMs);
@@ -105,7 +98,7 @@ export class ServiceBaselines {
     this.reviewedAtMs = nowMs;
     for (const series of suspects)
       series.expire(nowMs, SAMPLES_MAX.all / suspects.size, SAMPLES_MAX.old / suspects.size);
-    this.judgeSuspects(({ lastSeenMs }) => nowMs - lastSeenMs < intervalMs + REPORT_FRESH_MS, nowMs);
+    this.judgeSuspects(({ lastSeenMs }) => nowMs - lastSeenMs < intervalMs + TRAFFIC_WINDOW_MS, nowMs);
     this.slow = this.listSlowWork(nowMs);
     if (this.slow.length > 0) this.excludeSlowdownFromLearning();
   }

@@ -4,7 +4,7 @@
  * the run of slow intervals that ends with the newest sample.
  */
 import { sumBy } from '../ledger/window.js';
-import { EASED_TIMES, HANDFUL, LEVELS, SLOW_COUNT, SLOW_INTERVALS, SLOW_UNTIL } from '../policy/index.js';
+import { HANDFUL, LEVELS, SLOW_COUNT, SLOW_INTERVALS, SLOW_UNTIL, SURGE_TIMES } from '../policy/index.js';
 import { countAbove, exceededMs, type Totals } from './totals.js';
 
 /** A level says which share of the requests must be slow: half of them, the slowest 10%, or the slowest 1%. */
@@ -142,7 +142,7 @@ export function areMostQuickAgain(judged: readonly Judged[], nodeIds: ReadonlySe
 export function keepSinceEasing(judged: readonly Judged[]): readonly Judged[] {
   const latest = groupIntoIntervals(judged).at(-1) ?? [];
   if (countSlowWork(latest) < SLOW_COUNT.from || !hasFullShare(latest, MEDIAN)) return judged;
-  const limitMs = EASED_TIMES * computeMeanMs(latest);
+  const limitMs = SURGE_TIMES * computeMeanMs(latest);
   const isFarWorse = (entry: Judged): boolean => entry.slowCount >= HANDFUL && computeMeanMs([entry]) > limitMs;
   // A member that is still far slower than the others shows that nothing has been repaired.
   return latest.some(isFarWorse) ? judged : judged.slice(judged.findLastIndex(isFarWorse) + 1);

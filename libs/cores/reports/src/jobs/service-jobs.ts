@@ -3,7 +3,7 @@
  * neither a service that is down nor a release without the job misses a run.
  */
 import type { JobReport, JobStatus } from '@muster/contracts';
-import { JOB_KEPT_MS, JOB_REMOVED_MS, JOB_UNSEEN_MS } from '../policy/index.js';
+import { JOB_KEPT_MS, JOB_UNSEEN_MS, SINCE_START_MS } from '../policy/index.js';
 import { Job, type MissedJob, type StoredJob } from './job.js';
 
 /** Further jobs of a service are not watched. */
@@ -78,7 +78,7 @@ export class ServiceJobs {
     if (nowUnixMs - running.untilUnixMs > JOB_UNSEEN_MS) running.fromUnixMs = nowUnixMs;
     running.untilUnixMs = nowUnixMs;
     for (const job of this.jobs.values()) {
-      if (nowUnixMs - Math.max(job.seenAtUnixMs, running.fromUnixMs) < JOB_REMOVED_MS) continue;
+      if (nowUnixMs - Math.max(job.seenAtUnixMs, running.fromUnixMs) < SINCE_START_MS) continue;
       job.retire();
       this.removed.add(job);
       if (nowUnixMs - job.seenAtUnixMs > JOB_KEPT_MS) this.forget(job);

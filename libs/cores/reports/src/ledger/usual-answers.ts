@@ -1,7 +1,7 @@
 /** This file learns how much work one route, handler or service usually gets, and how that work is answered. */
 import { computeTallyShare, hasVanished, type Tally } from '../learning/chance.js';
 import { computeKeptShare } from '../learning/fading-sum.js';
-import { HALF_LIFE_MS, LATELY, RATE_KNOWN_MS } from '../policy/index.js';
+import { HALF_LIFE_MS, LATELY, PERIOD } from '../policy/index.js';
 import { Visits } from './visits.js';
 
 /**
@@ -63,7 +63,7 @@ export class UsualAnswers {
   ) {}
 
   get isLearned(): boolean {
-    return this.counts.ms >= RATE_KNOWN_MS;
+    return this.counts.ms >= PERIOD.ms;
   }
 
   /** Lists the sums that cover enough time to be compared with. */
@@ -118,7 +118,7 @@ export class UsualAnswers {
     const isMeasured = countEnded(lately) >= LATELY.count;
     addAnswers(lately, answers, isMeasured ? computeKeptShare(answers.ms, LATELY.halfLifeMs) : usualKept);
     addCounts(counts, answers, usualKept);
-    if (lately.ms < RATE_KNOWN_MS) return;
+    if (lately.ms < PERIOD.ms) return;
     // Two standard deviations are added, so that the rate does not follow the lowest count that chance has given.
     const served = countEnded(lately) - this.countRejected(lately);
     const risen = this.calmRate / computeKeptShare(answers.ms, LATELY.doublingMs);

@@ -3,10 +3,13 @@
  * it takes the membership to tell a process that has ended from one whose heartbeats are lost.
  */
 import type { Refuse } from '@muster/explain';
-import { COVERAGE_LIMITS, DEPARTURE_MS_MIN, VACANT } from '../policy/partitions.js';
+import { DEPARTURE_MS_MIN, VACANT } from '../policy/partitions.js';
 import type { Holder } from './census.js';
 import { type Gap, GroupCoverage } from './group-coverage.js';
 import type { Seats } from './seats.js';
+
+/** A coordinator follows this many groups. */
+const GROUPS_MAX = 2000;
 
 /** A process that is not known to have ended. */
 export interface LivingProcess extends Pick<Holder, 'nodeId' | 'incarnation' | 'service'> {
@@ -97,7 +100,7 @@ export class Coverage {
 
   /** At the limit, a group without members makes room. Programs that take a new group id at each start leave many. */
   private makeRoom(): boolean {
-    if (this.groups.size < COVERAGE_LIMITS.groups) return true;
+    if (this.groups.size < GROUPS_MAX) return true;
     for (const [id, { vacantMs }] of this.groups) if (vacantMs > 0) return this.groups.delete(id);
     return false;
   }

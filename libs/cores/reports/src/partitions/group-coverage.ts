@@ -4,16 +4,13 @@
  * consumer without an agent may hold all of one topic and nothing of another.
  */
 import { type Finding, LifeCycle } from '../learning/life-cycle.js';
-import {
-  COVERAGE_LIMITS,
-  DEPARTURE_MS_MIN,
-  GAP_LASTING_MS,
-  USUAL_RECORDS_MS,
-  VACANT,
-  WHOLE,
-} from '../policy/partitions.js';
+import { DEPARTURE_MS_MIN, GAP_LASTING_MS, VACANT, WHOLE } from '../policy/partitions.js';
+import { HALF_LIFE_MS } from '../policy/slowdowns.js';
 import { HARM_ACCEPTED_AFTER_MS } from '../policy/index.js';
 import { type Census, type Holder, takeCensus } from './census.js';
+
+/** A coordinator follows this many topics of each group. */
+const TOPICS_MAX = 256;
 
 export interface TopicGap {
   readonly topic: string;
@@ -128,9 +125,9 @@ export class GroupCoverage {
 
   private learn(census: Census, ms: number): void {
     this.wholeMs += ms;
-    const weight = ms / Math.min(this.wholeMs, USUAL_RECORDS_MS);
-    if (census.topics.size > COVERAGE_LIMITS.topics) this.onFull();
-    const topics = [...census.topics].slice(0, COVERAGE_LIMITS.topics);
+    const weight = ms / Math.min(this.wholeMs, HALF_LIFE_MS.load);
+    if (census.topics.size > TOPICS_MAX) this.onFull();
+    const topics = [...census.topics].slice(0, TOPICS_MAX);
     this.usual = new Map(
       topics.map(([topic, { partitionCount, rate }]) => {
         const before = this.usual.get(topic)?.rate ?? rate;

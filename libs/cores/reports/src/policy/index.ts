@@ -31,16 +31,11 @@ export const LAST_FAILURE_MS = { from: 10_000, until: 600_000 };
  * from before the start.
  */
 export const STARTED_MS = 12_000;
-/**
- * A member's figures count as stale once its next heartbeat is this late. The figures cover a window of the same
- * length, so by then they say nothing about the present.
- */
-export const REPORT_FRESH_MS = 10_000;
 /** A member without prompt reports may be this late: OpenTelemetry sends spans every 5 s, and a heartbeat follows. */
 export const LATE_REPORT_MS = 6000;
 /**
  * Rules draw conclusions only from at least this many requests. Fewer requests may be the retries of one customer, and
- * a share of so few means nothing.
+ * a share of so few means nothing. Shares that are compared assume as many successes, so that 1 of 1 is not 100%.
  */
 export const HANDFUL = 5;
 /**
@@ -49,8 +44,8 @@ export const HANDFUL = 5;
  */
 export const ORDINARY_SHARE = 0.1;
 /**
- * A member or caller counts as clearly affected once this share of its requests, messages or calls is affected. That is
- * about the share that fails when one of a few routes or targets is broken.
+ * A member, caller or series counts as clearly affected once this share of its work is affected, and such a loss is
+ * never silenced as recurring. That is about the share that fails when one of a few routes or targets is broken.
  */
 export const CLEAR_SHARE = 0.25;
 /**
@@ -66,14 +61,17 @@ export const OUTLIER_TIMES = 10;
  * high, because every route is tested every second, and a lower value would be reached by chance.
  */
 export const UNLIKELY = 16;
-/** A test that only confirms other evidence needs this lower log-likelihood ratio. */
+/** A test that only confirms other evidence, or only clears a suspect, needs this lower log-likelihood ratio. */
 export const CONFIRMS_FROM = 5;
 /**
- * A share of failures counts as changed once the log-likelihood ratio of the change reaches this value. The value is
- * lower than `UNLIKELY`, because such a change opens no problem by itself.
+ * A share of failures counts as changed, or a blamed version as healthy again, once the log-likelihood ratio reaches
+ * this value. The value is lower than `UNLIKELY`, because such a change opens no problem by itself.
  */
 export const SHARE_CHANGED_FROM = 12;
-/** A share is measured on at least this much time and work, so that one round of a client's retries does not give it. */
+/**
+ * A share or a rate is measured on at least this much time and work, which hold several reports of each member and more
+ * than one round of a client's retries. The latest such time counts as the present, and the time before it as usual.
+ */
 export const PERIOD = { ms: 30_000, count: 50 };
 /**
  * These values say when a share of failures is clearly higher than usual.
@@ -132,41 +130,28 @@ export const CAUGHT = {
 // The following numbers decide which symptom explains another.
 
 /**
- * A small group of failures is ignored if it has less than this share of the failures in the largest group. The small
- * group then neither explains the largest group nor joins its problem. The limit is needed because everyday errors also
- * pass from a called service to its callers.
+ * A count is minor beside another if it has less than this share of it. A minor group of failures neither explains the
+ * largest group nor joins its problem, because everyday errors also pass from a service to its callers. A minor
+ * difference between two agents' counts means nothing, because their windows lie up to 2 s apart.
  */
 export const MINOR_SHARE = 0.2;
-/** This many successes are assumed when the shares of callers are compared, so that 1 failure of 1 call is not 100%. */
-export const ASSUMED_SUCCESSES = 5;
-/** A streak of failures that has had no new failure for this long is no longer used to explain other symptoms. */
-export const STREAK_EXPLAINS_MS = 120_000;
 /** For this long after a crash, a report may still show calls that were answered before the crash as recent. */
 export const ANSWERS_AGE_MS = 7000;
-/** Most clients give up on a call after this time. */
-export const CLIENT_TIMEOUT_MS = 30_000;
 /**
- * Failures may share one cause if they were noticed within this time of each other. They can be that far apart because
- * one client fails at once while another waits for its timeout.
+ * Most clients give up on a call after this time. Failures that were noticed within it may therefore share one cause,
+ * because one client fails at once while another waits for its timeout.
  */
-export const TOGETHER_MS = CLIENT_TIMEOUT_MS;
-/** A jump in the number of calls counts as one for this long, because the counts keep rising for some time after it. */
-export const ONE_JUMP_MS = 30_000;
-/**
- * Two agents' counts of the same requests may differ by this share and still count as equal, because the agents count
- * in windows that lie up to 2 s apart.
- */
-export const SAME_COUNT_SHARE = 0.2;
+export const TOGETHER_MS = 30_000;
 /**
  * A host name that was learned for a service is kept for `keptMs`, so that the name outlasts a night without calls.
  * Names are learned only once per `everyMs`, because learning visits all members.
  */
 export const NAMES = { keptMs: 86_400_000, everyMs: 5000 };
 /**
- * At least this many members must fail together before something that they share is blamed. Two failing members are
- * taken for a coincidence, unless both are down and their host has no other members.
+ * From this many on, members that fail together share a cause, and crashes in a row are a loop. Two may be a
+ * coincidence, unless they are all the members of a host.
  */
-export const TOGETHER_MIN = 3;
+export const PATTERN_FROM = 3;
 /**
  * These are limits on the share of a zone's members that are lost. A problem for the zone opens when that share exceeds
  * `from`. The problem stays open while that share exceeds `until`.
@@ -177,16 +162,9 @@ export const LOST_SHARE = { from: 1 / 2, until: 1 / 5 };
  * time when a single broker restarts.
  */
 export const BUS_AWAY_MS = 5000;
-/** A restart of Muster stays listed for this long, so that a receiver which is briefly away still gets the message. */
-export const RESTART_SHOWN_MS = 60_000;
 
 // The following numbers decide when crashes are a problem.
 
-/**
- * For this long after processes have crashed, their crashes alone are enough to blame a dependency. After that, the
- * dependency is blamed only if calls to it fail too.
- */
-export const CRASH_RECENT_MS = 60_000;
 /**
  * A crashed process that stays down for longer than this is no longer blamed on its dependency, because a supervisor
  * would have restarted the process by then.
@@ -197,8 +175,6 @@ export const RESTART_MS = 15_000;
  * that Kubernetes waits at most before a restart.
  */
 export const CRASH_SERIES_GAP_MS = 360_000;
-/** A series of crashes is a crash loop from this many crashes on, because two crashes may be a coincidence. */
-export const LOOP_FROM = 3;
 /**
  * A crash loop is over once the time since the last crash has reached two limits. `leastMs` is a fixed limit.
  * `timesGap` is multiplied by the time between the last two crashes. That factor is above 2, because supervisors double
@@ -210,11 +186,6 @@ export const LOOP_OVER_AFTER = { leastMs: 60_000, timesGap: 2.5 };
  * memory that the next collection frees.
  */
 export const NEAR_MS = 2000;
-/**
- * A warning that a process was near a limit is remembered for this long, to explain a later crash. The warning may be
- * gone by the time of the crash, because a full garbage collection can free just enough memory shortly before.
- */
-export const WARNING_MS = 60_000;
 /**
  * Memory counts as full from this share of its limit on, because the process may then reach the limit
  * before its next heartbeat.
@@ -231,8 +202,9 @@ export const QUICK_RETURN_MS = 10_000;
 /** A deployment that is older than this is not considered as the cause of a new problem. */
 export const RECENT_DEPLOYMENT_MS = 1_800_000;
 /**
- * Trouble that shows within this time after a process has started is assumed to have begun with that start. The delay
- * is allowed because traffic reaches a new process late, and calls wait before they fail.
+ * The start of a process takes effect within this time, because traffic reaches it late and calls wait before they
+ * fail. Trouble within it has begun with that start, a further restart belongs to the same rollout, and jobs are
+ * declared by then.
  */
 export const SINCE_START_MS = 120_000;
 /** A process counts as warming up for this long after its start, because a cold process may fail at first. */
@@ -243,18 +215,10 @@ export const WARM_MS = 30_000;
  */
 export const STILL_FAILING_SHARE = 0.5;
 /**
- * A new version is compared with the previous version for this long after its rollout. After that, the traffic has
- * changed too much for a fair comparison.
+ * A running process is heard within this time. One that is older at its first heartbeat was only noticed late, and a
+ * version that is silent for longer is gone, so that its return is a new rollout.
  */
-export const TESTED_MS = 3_600_000;
-/** A process counts as new if its first heartbeat arrives at this age at most. An older one was only noticed late. */
-export const NEW_PROCESS_MS = 20_000;
-/**
- * A version counts as gone after this time without a heartbeat. If the version returns later, that is a new rollout.
- */
-export const VERSION_GONE_MS = 20_000;
-/** Restarts belong to the same rollout if each follows the previous restart within this time. */
-export const ROLLOUT_GAP_MS = 120_000;
+export const HEARD_WITHIN_MS = 20_000;
 /**
  * A new version is blamed once its failures are this many times as likely for a worse version as for an equally good
  * version. With this likelihood ratio, at most one in this many good rollouts is blamed by mistake.
@@ -271,16 +235,6 @@ export const GAIN_MAX = Math.log(2.5);
  * chance of a mistake. The constant is the logarithm of that ratio.
  */
 export const EVIDENCE_MIN = Math.log(1 / 20_000);
-/**
- * Failures count as having begun before a rollout once the log-likelihood ratio for that reaches this value. The value
- * is low, because its only effect is that the new version is not blamed.
- */
-export const BEGAN_EARLIER_FROM = 5;
-/**
- * A blamed version counts as healthy again once the log-likelihood ratio for its recovery reaches this value, in a
- * cumulative sum (CUSUM) test.
- */
-export const RECOVERED_FROM = 12;
 
 // The following numbers decide when a problem opens, is sent again, and closes.
 
@@ -300,10 +254,11 @@ export const SUSPECT_MS = 8000;
  */
 export const RECOVERY_MS = 20_000;
 /**
- * Failing routes and open problems are remembered for this long. The time is longer than a member keeps the mark
- * `failing` after its last failure, so that the mark can still be explained.
+ * An event counts as recent for this long: a failing route, a crash, a warning of a limit, an acceptance, a restart of
+ * Muster, or the start of a lag. Its effects show or fade within this time, and a receiver that is briefly away is
+ * back.
  */
-export const MARK_LASTS_MS = 60_000;
+export const RECENT_MS = 60_000;
 /**
  * A consumer group is proven to make progress only if its oldest unconsumed record is younger than this, and the group
  * has been watched for longer than this. The state `flowing` alone is no proof, because a stalled group also has that
@@ -311,17 +266,11 @@ export const MARK_LASTS_MS = 60_000;
  */
 export const PROOF_MS = 15_000;
 /**
- * The figures of a problem count as complete during a short time after its first notification. `from` is the
- * start of that time, and `until` is its end. The figures cover 10 s, so before that time they keep rising even
- * though nothing gets worse.
+ * The figures of a problem are complete between `from` and `until` after its first notification. They cover 10 s, so
+ * before that they keep rising though nothing gets worse. For the same reason a new fault is notified only once it has
+ * lasted for `from`, because one failure shows different errors as it begins and as it is repaired.
  */
 export const RISING_MS = { from: 15_000, until: 20_000 };
-/**
- * The fault of a problem says what is wrong, such as a full disk. A change of the fault is notified only after the new
- * fault has lasted this long. One failure shows different errors as it begins and as it is repaired, and each error
- * stays in the figures for 10 s.
- */
-export const FAULT_LASTS_MS = 15_000;
 /**
  * A problem that has returned this many times is known to flap. An acknowledgement that is given after that also covers
  * the further returns of the problem.
@@ -337,34 +286,17 @@ export const CALM_TIMES_MAX = 20;
  * believes that it is over, and from then on it counts as flapping. A warning that returns later may be routine.
  */
 export const RELAPSE_MS = 3_600_000;
-/** A loss of this share of one series' good work is an outage for its users, so it is never silenced as recurring. */
-export const ALWAYS_SENT_SHARE = 0.25;
-/**
- * A loss counts as growing once it has risen by this factor within the 10 s that the figures cover. A steady share
- * rarely varies so much, and the figures of an outage that has just begun rise faster.
- */
-export const LOSS_GROWS_TIMES = 1.5;
 /**
  * For this long after a notification, only crashes, new causes and a higher severity are notified again. Other changes
  * wait, because the figures of a new incident keep growing for this long.
  */
 export const UNFOLDING_MS = 60_000;
 /**
- * A problem is notified again when the number of members that are down has grown by this factor. Using a factor keeps a
- * spreading fault to a few messages.
+ * A problem is notified again when its failing members or its share of failed requests have grown by the factor
+ * `times`, which keeps a spreading fault to a few messages. A share must also have grown by `more`, because it always
+ * varies.
  */
-export const DOWN_TIMES = 1.5;
-/**
- * A problem is notified again when the number of members that fail, but are not down, has grown by this factor. Using a
- * factor keeps a spreading fault to a few messages.
- */
-export const MEMBER_TIMES = 2;
-/**
- * A problem is notified again when its share of failed requests has grown in two ways. `times` is the factor by which
- * the share must have grown. `more` is the amount by which it must have grown, so that the normal variation of the
- * share sends no message.
- */
-export const WORSE_SHARE = { times: 2, more: 0.25 };
+export const WORSE = { times: 2, more: 0.25 };
 
 // The following numbers decide which changes a message lists beside a loss of work.
 

@@ -22,8 +22,6 @@ export const JOB_REGULAR_MS = 40_000;
 export const JOB_UNSEEN_MS = MINUTE_MS;
 /** A run that fell into a restart is no loss worth a message if the next one follows within this time. */
 export const JOB_CATCH_UP_MS = HOUR_MS;
-/** A job counts as removed once its service has run for this long without any member that declares the job. */
-export const JOB_REMOVED_MS = 2 * MINUTE_MS;
 /** A job is forgotten after this time without a report, which is longer than the pause of a monthly one. */
 export const JOB_KEPT_MS = 35 * DAY_MS;
 /** Two starts that are closer are taken for one run, because heartbeats take different times to arrive. */
@@ -66,8 +64,6 @@ export const RUN_RETRY = { beginsMs: 20_000, endsMs: 15 * MINUTE_MS };
  * that has missed the next good run does not page for an old failure when it becomes the leader.
  */
 export const RUN_FAILURE_KEPT_MS = 30 * MINUTE_MS;
-/** For the same reason, the missed run of a program can open a problem only for this long after it was due. */
-export const RUN_MISS_OPENS_MS = JOB_LATE.learned.mostMs + RUN_FAILURE_KEPT_MS;
 /** A retry may seem to start this much before the failure that it follows, because reports take time to arrive. */
 export const RUN_CLOCK_SLACK_MS = 500;
 /** Nothing tells a removed program from one that is no longer started, so its miss ends after this time. */

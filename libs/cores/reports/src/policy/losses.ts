@@ -1,7 +1,5 @@
 /** This file holds the numbers that decide when good work counts as lost, each with its reason. */
 
-/** The rate of a series is known once it has been watched for this long, which covers several reports of each member. */
-export const RATE_KNOWN_MS = 30_000;
 /**
  * These values decide when the steady traffic of a service has stopped.
  * - `historyMs`: traffic counts as steady once it has lasted this long, which is longer than a load test.

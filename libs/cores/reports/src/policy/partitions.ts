@@ -24,9 +24,3 @@ export const ASSIGNMENT_FRESH_MS = 15_000;
  * What was learned about it stays for `keptMs`.
  */
 export const VACANT = { openMs: 120_000, keptMs: 3_600_000 };
-
-/** The usual rate of a topic is its mean over about this time. */
-export const USUAL_RECORDS_MS = 600_000;
-
-/** A coordinator follows this many groups, and this many topics in each. */
-export const COVERAGE_LIMITS = { groups: 2000, topics: 256 };

@@ -1,4 +1,4 @@
-/** This file continues `policy.ts` with the numbers about durations. That file exports them too. */
+/** This file holds the numbers about durations, each with its reason. */
 
 // The following numbers decide when work counts as slow, and what is blamed for that.
 
@@ -23,8 +23,6 @@ export const HELD_BACK = { times: 3, moreMs: 5 };
  * durations exceed the usual by those smaller margins.
  */
 export const SLOW_UNTIL = 0.5;
-/** A slowdown has eased once its mean duration has fallen by this factor. A steady one varies by far less. */
-export const EASED_TIMES = 3;
 /**
  * These values say how much traffic a baseline must have learned before it can show a slowdown. `drastic` is the time
  * needed for a drastic slowdown. `usable` is the time needed for any other slowdown. That time is less than a minute,
@@ -76,10 +74,10 @@ export const SLOW_INTERVALS = { ms: 10_000, count: 3 };
  */
 export const SLOW_WINDOW = { ms: 60_000, samples: 12, quietMs: 900_000 };
 /**
- * A slowdown ends when no slow request, message or job has been reported for this long, because then nobody
- * is affected any more.
+ * A slowdown ends, and a streak of failures explains nothing more, after this long without slow or failed work, because
+ * then nobody is affected any more.
  */
-export const SLOW_IDLE_MS = 120_000;
+export const IDLE_AFTER_MS = 120_000;
 /**
  * A slowdown becomes a problem after it has lasted for one of these times.
  * - `target` applies if a called server is slow. This is the shortest time.
@@ -92,10 +90,11 @@ export const SLOW_IDLE_MS = 120_000;
 export const SLOW_LASTING_MS = { target: 25_000, own: 40_000, job: 300_000, batch: 900_000, lag: 35_000 };
 /** An answer that takes this long counts as useless, because people give up waiting for it. */
 export const USELESS_MS = 3000;
-/** A slowdown, or a harmless rise of failures, that has lasted this long is accepted as the new usual level. */
+/**
+ * A slowdown, a harmless rise of failures or a new version that has lasted this long is accepted as usual. By then the
+ * traffic has changed too much for a fair comparison with the time before.
+ */
 export const ACCEPTED_AFTER_MS = 3_600_000;
-/** A problem that ends within this time after an acceptance ends as accepted. Its last symptoms have faded by then. */
-export const JUST_ACCEPTED_MS = 60_000;
 /**
  * What a baseline has learned loses half of its weight in these times, counting only time with traffic.
  * - `durations` is long, so that the usual durations do not follow a creeping slowdown.
@@ -114,16 +113,20 @@ export const PEAK_WEIGHT = 0.01;
  */
 export const BUSY_SHARE = 0.75;
 /**
- * A thread pool counts as full once a job waits this long for a thread. It is the least delay that makes work slow, and
- * far more than a busy host adds.
+ * A wait counts from this duration on, whether a job waits for a thread or a long poll for an event. It is the least
+ * delay that makes work slow, and far more than a busy host adds.
  */
-export const POOL_FULL_MS = SLOW_FROM.normal.moreMs;
+export const NOTICEABLE_MS = SLOW_FROM.normal.moreMs;
 /**
- * A rate or a mean counts as grown once it has risen by this factor, because rates and means over half a minute
- * normally vary by less.
+ * A rate, a mean, a share or a number of lost members counts as grown once it has risen by this factor, because such
+ * figures normally vary by less within half a minute.
  */
 export const GROWN_TIMES = 1.5;
-/** Traffic that has grown by this factor is accepted as the explanation of why its target has become slower. */
+/**
+ * Traffic or a duration that has changed by this factor is evidence by itself: a surge explains a slowdown, a slow
+ * target explains a full pool, and a slowdown has eased. A smaller change may be an effect of the trouble instead of
+ * its cause.
+ */
 export const SURGE_TIMES = 3;
 /**
  * These values decide whether the number of calls has jumped. `more` is the number of calls that a jump must add
@@ -132,38 +135,22 @@ export const SURGE_TIMES = 3;
  */
 export const JUMP = { more: 30, historyMs: 70_000 };
 /**
- * The cause of a slowdown is replaced only by another cause that has held for this long, because the figures are
- * misleading while a slowdown ends.
- */
-export const OTHER_CAUSE_MS = 30_000;
-/**
- * The figures of this last stretch of time count as current, and earlier ones as usual. It holds several reports of
- * each process, and is short enough to leave out most of the time before a slowdown that has just been detected.
- */
-export const CURRENT_FIGURES_MS = 30_000;
-/** A consumer group has been falling behind for about this long when its trends first show it. */
-export const LAG_UNSEEN_MS = 60_000;
-/**
- * A target is blamed for an exhausted connection pool once its calls take this many times as long as usual. A smaller
- * rise may itself come from the queue at the pool.
- */
-export const POOL_HOLDER_TIMES = 3;
-/**
  * A server counts as fine, although its caller queues for a connection, while its calls take less than this many times
  * as long as usual. The factor is high, because a pool that is fully in use makes each call somewhat slower.
  */
 export const SERVER_FINE_BELOW_TIMES = 5;
-/** A route may be a long poll only if it usually takes this long, because a quicker answer has waited for no event. */
-export const LONG_POLL_FROM_MS = 200;
 /**
- * A slow service counts as removed once all its members have been gone for this long. Until then its slowdown stays
- * open, because the members may only be restarting.
+ * A service or series counts as removed once it has been silent for this long, which outlasts a restart of all members.
+ * Its slowdown then ends, and another series may take its place.
  */
 export const REMOVED_AFTER_MS = 900_000;
 
 // The following numbers say how durations are collected.
 
-/** An agent sends its histograms in turns, and has sent every changed histogram within this time. */
+/**
+ * An agent sends its histograms in turns, and has sent every changed histogram within this time. What is derived from
+ * all series of a service is therefore renewed this often.
+ */
 export const HISTOGRAM_ROUND_MS = 60_000;
 /**
  * These values apply to the samples of a service's load.
@@ -171,13 +158,3 @@ export const HISTOGRAM_ROUND_MS = 60_000;
  * - `spanMaxMs`: a sample that covers this much time is not learned, because its process was blocked or cut off.
  */
 export const LOAD_SAMPLE = { heldMs: 60_000, spanMaxMs: 60_000 };
-/**
- * A series that has been unused for this long gives its place to any other, when its service has no place left. Work
- * that is so rare can hardly be judged.
- */
-export const SERIES_UNUSED_MS = 900_000;
-/**
- * The external hosts of a service are determined again this often while it has no new series. That is seldom, because
- * each review reads all series of the service.
- */
-export const HOSTS_REVIEW_MS = 60_000;

@@ -4,7 +4,7 @@
  */
 import type { CallReport } from '@muster/contracts';
 import { WINDOW_MS } from '../ledger/window.js';
-import { JUMP, SURGE_TIMES, ONE_JUMP_MS, WARM_MS } from '../policy/index.js';
+import { JUMP, PERIOD, SURGE_TIMES, WARM_MS } from '../policy/index.js';
 import { findSystemByScheme } from '../targets/systems.js';
 
 /** A jump is a rise in the number of calls to several times the earlier number, within seconds. */
@@ -68,7 +68,7 @@ function addSample(history: TargetHistory | undefined, demand: number, canJump: 
   const ongoingJump = lastJump !== undefined && isFarAbove(demand, lastJump.before) ? lastJump : undefined;
   // A recent jump keeps its original time, and is not counted again. The count covers 10 s, so it keeps rising for that
   // long after a single increase in load.
-  const hasRecentJump = ongoingJump !== undefined && nowMs - ongoingJump.atMs <= ONE_JUMP_MS;
+  const hasRecentJump = ongoingJump !== undefined && nowMs - ongoingJump.atMs <= PERIOD.ms;
   const isNewJump = canJump && isFarAbove(demand, before) && !hasRecentJump;
   return {
     samples: [demand, ...samples].slice(0, SAMPLES_MAX),

@@ -1,5 +1,13 @@
 /** This file keeps the latest heartbeats of one process, and turns them into the `Report` that rules read. */
-import type { Beat, CallReport, NearLimit, Peers, Results, RouteReport } from '@muster/contracts';
+import {
+  type Beat,
+  type CallReport,
+  type NearLimit,
+  type Peers,
+  type Results,
+  type RouteReport,
+  TRAFFIC_WINDOW_MS,
+} from '@muster/contracts';
 import { CallJumps } from './call-jumps.js';
 import type { Deployments } from '../releases/deployments.js';
 import { Durations } from './durations.js';
@@ -7,7 +15,7 @@ import { type Observation, readObservation } from './observation.js';
 import { OwnStreaks } from './own-streaks.js';
 import { type Seats, updateSeats } from '../partitions/seats.js';
 import type { PodProcess } from './pod-lookups.js';
-import { MARK_LASTS_MS, REPORT_FRESH_MS, WARNING_MS } from '../policy/index.js';
+import { RECENT_MS } from '../policy/index.js';
 import { keepNewer, readIfRecent, type RecentOf } from './recent-work.js';
 import type { Start } from '../releases/starts.js';
 import { Strain } from './strain.js';
@@ -44,7 +52,7 @@ export interface Received {
   streaks: OwnStreaks | undefined;
   nearLimits: Beat['nearLimits'];
   nearSinceMs: number;
-  /** The warning lists the limits that the process was near, at most `WARNING_MS` before its latest heartbeat. */
+  /** The warning lists the limits that the process was near, at most `RECENT_MS` before its latest heartbeat. */
   warning: { readonly limits: readonly NearLimit[]; readonly atMs: number } | undefined;
   durations: Durations | undefined;
   operations: RecentOf<'operations'>;
@@ -133,7 +141,7 @@ export function updateState(received: Received, beat: Beat, nowMs: number): void
     received.pod.lastBeatAtMs = nowMs;
   }
   if (beat.nearLimits !== undefined) received.warning = { limits: beat.nearLimits, atMs: nowMs };
-  else if (isOlderThan(received.warning, WARNING_MS, nowMs)) received.warning = undefined;
+  else if (isOlderThan(received.warning, RECENT_MS, nowMs)) received.warning = undefined;
 }
 
 export function updateRecentWork(received: Received, { results }: Beat, nowMs: number): void {
@@ -155,8 +163,8 @@ export function updateFigures(received: Received, beat: Beat, nowMs: number): vo
   }
   updateStreaks(received, results);
   if (results?.routes?.length) received.lastRoutes = { routes: results.routes, atMs: nowMs };
-  else if (isOlderThan(received.lastRoutes, MARK_LASTS_MS, nowMs)) received.lastRoutes = undefined;
-  received.freshUntilMs = nowMs + beat.intervalMs + REPORT_FRESH_MS;
+  else if (isOlderThan(received.lastRoutes, RECENT_MS, nowMs)) received.lastRoutes = undefined;
+  received.freshUntilMs = nowMs + beat.intervalMs + TRAFFIC_WINDOW_MS;
 }
 
 function updateStreaks(received: Received, results: Results | undefined): void {
@@ -187,7 +195,7 @@ function updateWorkAndCalls(received: Received, results: Results, beat: Beat, no
  * traffic from other servers.
  */
 function isNewLoad({ httpUrl, seq, intervalMs }: Beat, { firstAtMs }: Received, nowMs: number): boolean {
-  const wasSeenFromStart = seq * intervalMs < nowMs - firstAtMs + REPORT_FRESH_MS;
+  const wasSeenFromStart = seq * intervalMs < nowMs - firstAtMs + TRAFFIC_WINDOW_MS;
   return httpUrl === null && wasSeenFromStart;
 }
 

@@ -5,7 +5,7 @@
 import type { Beat, Results } from '@muster/contracts';
 import type { Refuse } from '@muster/explain';
 import { releaseIn } from '@muster/membership';
-import { NEW_PROCESS_MS, ROLLOUT_GAP_MS } from '../policy/index.js';
+import { HEARD_WITHIN_MS, SINCE_START_MS } from '../policy/index.js';
 import { RecentChanges } from './recent-changes.js';
 import { identifyTrack } from './releases.js';
 import { type ReleaseRecords, type Rollout, Rollouts } from './rollouts.js';
@@ -45,7 +45,7 @@ export class Deployments {
     const releases = this.findOrAddReleases(beat, nowMs);
     releases?.take(beat, previousResults, isFirstBeat, nowMs);
 
-    const hasJustStarted = isFirstBeat && computeAgeMs(beat) < NEW_PROCESS_MS;
+    const hasJustStarted = isFirstBeat && computeAgeMs(beat) < HEARD_WITHIN_MS;
     if (!hasJustStarted || isNewVersion) return;
     const isStepOfRollout = this.versions.isRollingOut(beat, nowMs) || releases?.isRollingOut(beat, nowMs);
     if (!isStepOfRollout) this.noteRestart(nowMs);
@@ -88,9 +88,9 @@ export class Deployments {
 
   /** Counts a start as an orderly restart only if a member was recently told to stop, so a crash is no deployment. */
   private noteRestart(nowMs: number): void {
-    if (nowMs - this.leftAtMs > ROLLOUT_GAP_MS) return;
+    if (nowMs - this.leftAtMs > SINCE_START_MS) return;
     const { firstMs, lastMs } = this.restarts;
-    const continuesSeries = nowMs - lastMs < ROLLOUT_GAP_MS;
+    const continuesSeries = nowMs - lastMs < SINCE_START_MS;
     this.restarts = { firstMs: continuesSeries ? firstMs : nowMs, lastMs: nowMs };
   }
 }

@@ -9,13 +9,11 @@ import { compareShares, findChange, sumTallies } from '../learning/chance.js';
 import { LifeCycle } from '../learning/life-cycle.js';
 import {
   ACCEPTED_AFTER_MS,
-  BEGAN_EARLIER_FROM,
+  CONFIRMS_FROM,
   HARM_ACCEPTED_AFTER_MS,
-  NEW_PROCESS_MS,
+  HEARD_WITHIN_MS,
   ORDINARY_SHARE,
-  ROLLOUT_GAP_MS,
-  TESTED_MS,
-  VERSION_GONE_MS,
+  SINCE_START_MS,
   WARM_MS,
 } from '../policy/index.js';
 import { chooseRollbackTarget, isReleasedBefore, type SeenVersion } from './release-order.js';
@@ -109,7 +107,7 @@ export class Rollouts {
   take(beat: Beat, previousResults: Results | undefined, isFirstBeat: boolean, nowMs: number): boolean {
     const version = this.readVersion(beat.tags);
     const seen = this.versions.find((candidate) => candidate.version === version);
-    const hasJustStarted = isFirstBeat && computeAgeMs(beat) < NEW_PROCESS_MS;
+    const hasJustStarted = isFirstBeat && computeAgeMs(beat) < HEARD_WITHIN_MS;
     const isReturning = hasJustStarted && seen !== undefined && this.wasReplaced(seen);
     const mayAddVersion = isFirstBeat || this.versions.length === 0;
     const isNew = mayAddVersion && version !== undefined && (seen === undefined || isReturning);
@@ -153,7 +151,7 @@ export class Rollouts {
   isRollingOut({ tags }: Beat, nowMs: number): boolean {
     const version = this.readVersion(tags);
     if (version !== this.rollout?.newest.version) return false;
-    return this.versions.some((seen) => seen.version !== version && nowMs - seen.lastSeenMs < ROLLOUT_GAP_MS);
+    return this.versions.some((seen) => seen.version !== version && nowMs - seen.lastSeenMs < SINCE_START_MS);
   }
 
   reject(tags: Beat['tags']): void {
@@ -162,11 +160,11 @@ export class Rollouts {
   }
 
   hasEnded(nowMs: number): boolean {
-    return this.versions.every(({ lastSeenMs }) => nowMs - lastSeenMs > VERSION_GONE_MS);
+    return this.versions.every(({ lastSeenMs }) => nowMs - lastSeenMs > HEARD_WITHIN_MS);
   }
 
   private wasReplaced(seen: SeenVersion): boolean {
-    return this.versions.some(({ lastSeenMs }) => lastSeenMs - seen.lastSeenMs > VERSION_GONE_MS);
+    return this.versions.some(({ lastSeenMs }) => lastSeenMs - seen.lastSeenMs > HEARD_WITHIN_MS);
   }
 
   private addVersion(added: SeenVersion): void {
@@ -227,7 +225,7 @@ export class Rollouts {
    */
   private takeStandIn(rollout: CurrentRollout, nowMs: number): Counts | undefined {
     const isOldRunning = this.versions.some(
-      ({ version, lastSeenMs }) => version === rollout.previous.version && nowMs - lastSeenMs < VERSION_GONE_MS,
+      ({ version, lastSeenMs }) => version === rollout.previous.version && nowMs - lastSeenMs < HEARD_WITHIN_MS,
     );
     return isOldRunning ? undefined : rollout.history.pop();
   }
@@ -255,7 +253,7 @@ function advanceLifeCycle(rollout: CurrentRollout, nowMs: number): void {
   const { blame } = test;
   const withoutBlame = lifeCycle.isOpen ? 'usual' : 'doubtful';
   const harmsUsers = blame !== null && blame.own.failed >= ORDINARY_SHARE * blame.own.count;
-  const acceptedAfterMs = TESTED_MS + (harmsUsers ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS);
+  const acceptedAfterMs = ACCEPTED_AFTER_MS + (harmsUsers ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS);
   const elapsedMs = nowMs - newest.startedMs - lifeCycle.lastedMs;
   const action = lifeCycle.advance(blame === null ? withoutBlame : 'trouble', elapsedMs, acceptedAfterMs);
   if (action === 'accept') rollout.acceptedAtMs = nowMs;
@@ -283,7 +281,7 @@ function createInterval(fromMs: number): Interval {
 }
 
 const isTestOver = ({ newest, test }: CurrentRollout, nowMs: number): boolean =>
-  nowMs - newest.startedMs > TESTED_MS && test.blame === null;
+  nowMs - newest.startedMs > ACCEPTED_AFTER_MS && test.blame === null;
 
 const hasFailingCalls = ({ calls }: Results): boolean =>
   calls?.some(({ n, failures }) => (failures?.failed ?? 0) > ORDINARY_SHARE * n) === true;
@@ -294,7 +292,7 @@ const hasFailingCalls = ({ calls }: Results): boolean =>
  */
 function omitBeforeChange(history: readonly Counts[]): Counts[] {
   const tallies = history.map(({ n, failed }) => ({ count: n, failed: failed.get(ALL_ROUTES) ?? 0 }));
-  const changedAt = findChange(tallies, BEGAN_EARLIER_FROM);
+  const changedAt = findChange(tallies, CONFIRMS_FROM);
   // The share of failures counts as changed only if it still differs when the worst intervals after the change are left
   // out. Otherwise one burst of errors would discard most of the history.
   const withoutBurst = tallies
@@ -303,7 +301,7 @@ function omitBeforeChange(history: readonly Counts[]): Counts[] {
     .slice(BURST_INTERVALS);
   const hasChanged =
     withoutBurst.length > 0 &&
-    compareShares(sumTallies(tallies.slice(0, changedAt)), sumTallies(withoutBurst)) >= BEGAN_EARLIER_FROM;
+    compareShares(sumTallies(tallies.slice(0, changedAt)), sumTallies(withoutBurst)) >= CONFIRMS_FROM;
   return history.slice(hasChanged ? changedAt : 0);
 }
 

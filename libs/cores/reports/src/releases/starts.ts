@@ -4,7 +4,7 @@
  */
 import type { Beat, CallReport, Environment, ExitReport } from '@muster/contracts';
 import { type Address, addressIn, findProductName } from '../targets/addresses.js';
-import { RECOVERY_MS, ROLLOUT_GAP_MS, SINCE_START_MS, STARTED_MS, TESTED_MS } from '../policy/index.js';
+import { ACCEPTED_AFTER_MS, RECOVERY_MS, SINCE_START_MS, STARTED_MS } from '../policy/index.js';
 import { identifyWorkload, isOtherRelease } from './releases.js';
 
 /** A start describes one process: when it began, what it ran with, and what it called. */
@@ -126,7 +126,7 @@ export class Starts {
    */
   retire(start: Start): void {
     this.current.delete(start);
-    const recent = this.ended.filter(({ lastSeenMs }) => start.lastSeenMs - lastSeenMs < TESTED_MS);
+    const recent = this.ended.filter(({ lastSeenMs }) => start.lastSeenMs - lastSeenMs < ACCEPTED_AFTER_MS);
     this.ended = [...recent, start].sort((a, b) => measureLifeMs(b) - measureLifeMs(a)).slice(0, ENDED_MAX);
   }
 
@@ -142,7 +142,7 @@ export class Starts {
     const lastMs = earlier.reduce((latestMs, { lastSeenMs }) => Math.max(latestMs, lastSeenMs), -Infinity);
     const rateSimilarity = createSimilarityRating(start);
     const [mostSimilar] = omitOlderReleases(earlier, start.tags)
-      .filter(({ lastSeenMs }) => Math.min(atMs, lastMs) - lastSeenMs < ROLLOUT_GAP_MS)
+      .filter(({ lastSeenMs }) => Math.min(atMs, lastMs) - lastSeenMs < SINCE_START_MS)
       .sort((a, b) => rateSimilarity(b) - rateSimilarity(a) || a.startedMs - b.startedMs);
     return mostSimilar;
   }

@@ -9,7 +9,7 @@
  * cannot get a version blamed.
  */
 import type { Tally } from '../learning/chance.js';
-import { BLAMED_FROM, EVIDENCE_MIN, GAIN_MAX, RECOVERED_FROM } from '../policy/index.js';
+import { BLAMED_FROM, EVIDENCE_MIN, GAIN_MAX, SHARE_CHANGED_FROM } from '../policy/index.js';
 
 /** Holds a number of requests (`n`), and how many of those requests failed on each route. */
 export interface Counts {
@@ -64,7 +64,7 @@ export class VersionTest {
   private recoveryEvidence = 0;
 
   get blame(): Blame | null {
-    if (this.firstBlame === null || this.recoveryEvidence >= RECOVERED_FROM) return null;
+    if (this.firstBlame === null || this.recoveryEvidence >= SHARE_CHANGED_FROM) return null;
     return this.buildBlame(this.firstBlame.route);
   }
 
@@ -109,7 +109,7 @@ export class VersionTest {
 
   /** Adds up the evidence that a blamed version now fails as rarely as the old version did. A recovery is final. */
   private watchRecovery({ route, own, previous }: Blame, counts: Counts): void {
-    if (this.recoveryEvidence >= RECOVERED_FROM) return;
+    if (this.recoveryEvidence >= SHARE_CHANGED_FROM) return;
     const badShare = own.failed / own.count;
     const goodShare = Math.min(badShare / 2, (previous.failed + 0.5) / previous.count);
     const gain = counts.n * (badShare - goodShare);

@@ -6,7 +6,7 @@
 import type { CountedError, ErrorCount } from '@muster/contracts';
 import type { Tally } from '../../learning/chance.js';
 import { addFading, computeKeptShare } from '../../learning/fading-sum.js';
-import { CAUGHT, CLEAR_SHARE, HALF_LIFE_MS, RATE_KNOWN_MS } from '../../policy/index.js';
+import { CAUGHT, CLEAR_SHARE, HALF_LIFE_MS, PERIOD } from '../../policy/index.js';
 import { isRequest } from '../routes.js';
 import { Episode } from './episode.js';
 
@@ -123,7 +123,7 @@ export class ErrorSeries {
   private beginEpisode(id: string, error: CountedError, { load, episodes }: Track): Episode | undefined {
     const share = (this.countByKind.get(id) ?? 0) / this.count;
     if (this.count < CAUGHT.learnedMin || share >= CLEAR_SHARE || episodes.size >= KINDS_MAX) return undefined;
-    const hasRate = this.to === undefined && isRequest(this.of) && load.ms >= RATE_KNOWN_MS;
+    const hasRate = this.to === undefined && isRequest(this.of) && load.ms >= PERIOD.ms;
     return new Episode(error, { share, count: this.count, wellRate: hasRate ? load.count / load.ms : undefined });
   }
 

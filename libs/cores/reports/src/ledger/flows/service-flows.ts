@@ -9,7 +9,7 @@ import {
   HALF_LIFE_MS,
   HANDFUL,
   LAST_FAILURE_MS,
-  RATE_KNOWN_MS,
+  PERIOD,
   SINCE_START_MS,
   SURGE_TIMES,
 } from '../../policy/index.js';
@@ -181,7 +181,7 @@ export class ServiceFlows {
     for (const [input, learned] of inputs) {
       const taken = period.taken.get(input) ?? 0;
       // A surge is learned only in part, so that a replay does not become the usual input while it lasts.
-      const takenMax = learned.ms < RATE_KNOWN_MS ? Infinity : SURGE_TIMES * (usuallyTaken.get(input) ?? 0) + HANDFUL;
+      const takenMax = learned.ms < PERIOD.ms ? Infinity : SURGE_TIMES * (usuallyTaken.get(input) ?? 0) + HANDFUL;
       learned.taken = keptShare * learned.taken + Math.min(taken, takenMax);
       learned.ms = keptShare * learned.ms + period.ms;
       if (taken > 0) learned.flowedMs += period.ms;
