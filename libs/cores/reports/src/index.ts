@@ -63,7 +63,7 @@ export {
 } from './ledger/window.js';
 export { classifyFailure } from './ledger/failure-class.js';
 export type { DeadLetterLoss } from './ledger/flows/dead-letters.js';
-export type { Clients, Form, Loss } from './ledger/loss.js';
+export type { Clients, Form, Loss, Toll } from './ledger/loss.js';
 export type { Rejection } from './ledger/rejected-work.js';
 export { findLeast, isLoss, MANY_FAILURES, NEARLY_ALL } from './ledger/table.js';
 export type { FailedLoss, FailedWork } from './ledger/failed-work.js';

@@ -20,7 +20,7 @@ import {
   STOPPED,
 } from '../policy/index.js';
 import type { HurtClients } from './hurt-clients.js';
-import type { Form, Loss } from './loss.js';
+import type { Form, Loss, Toll } from './loss.js';
 import { Plateau, type Step } from './plateau.js';
 import { isLoss, type Measure } from './table.js';
 
@@ -33,6 +33,7 @@ export abstract class Account<S extends Step> {
   /** This share of the good work is being lost at present. A pause in the loss does not change it. */
   share = 0;
   clients: HurtClients<S> | undefined;
+  toll: Toll | undefined;
   /** True if the loss has seemed to be over, and has come back. */
   protected isInBursts = false;
   protected cycle = new LifeCycle();
@@ -88,7 +89,7 @@ export abstract class Account<S extends Step> {
     const { count, failed } = this.tally(held);
     const lost = Math.round(Math.max(0, failed - this.usualShare * count));
     const figures = { sinceMs: held.ms, good: Math.round(count - failed), lost, share: this.share };
-    return { ...figures, isLasting: this.isOpen, clients: this.clients?.describe(failed, count) };
+    return { ...figures, toll: this.toll, isLasting: this.isOpen, clients: this.clients?.describe(failed, count) };
   }
 
   /** Returns what must become of the work that was held, including this step. */
@@ -103,6 +104,8 @@ export abstract class Account<S extends Step> {
     else addFading(this.held, step);
     const finding = this.isOpen ? this.judgeEnd(this.held) : this.judge(this.held, pauseMs);
     const { held } = this;
+    if (!isEstablished) this.toll &&= Object.assign(this.toll, { lost: 0, count: 0 });
+    this.countToll(held);
     const action = this.cycle.advance(finding, step.ms, this.acceptedAfterMs(held));
     if (action !== 'hold') this.release();
     return [action, held];
@@ -115,6 +118,7 @@ export abstract class Account<S extends Step> {
     // Clients come in visits, so the loss is over only once several of them would have come.
     this.endingPauseMs = (STOPPED.missing * sinceRise.ms) / (this.clients?.takeRiseAsLoss() ?? Infinity);
     this.share = this.measureShare(sinceRise);
+    this.countToll(this.held);
     this.open(this.held);
   }
 
@@ -150,6 +154,18 @@ export abstract class Account<S extends Step> {
     return 'usual';
   }
 
+  /** Usual errors go on after a repair, so later work counts only once it has lost more than they explain. */
+  private countToll(held: S): void {
+    const { count, failed } = this.tally(held);
+    if (failed === 0) return;
+    const toll = (this.toll ??= { lost: 0, count: 0, ms: 0, agoMs: 0 });
+    const [lost, added] = [failed - this.usualShare * count, Math.max(0, count - toll.count)];
+    const byChance = FAILURES_MIN * (1 + Math.sqrt(this.usualShare * added));
+    const least = toll.count === 0 ? 0 : Math.min(byChance, (added * toll.lost) / toll.count / 4);
+    if (lost > toll.lost + least) Object.assign(toll, { lost, count, ms: held.ms });
+    toll.agoMs = Math.max(0, held.ms - toll.ms);
+  }
+
   private noteBurst(pauseMs: number): void {
     this.endingPauseMs = Math.max(this.endingPauseMs, 2 * pauseMs);
     this.isInBursts = true;
@@ -174,7 +190,7 @@ export abstract class Account<S extends Step> {
   }
 
   private release(): void {
-    this.held = undefined;
+    this.held = this.toll = undefined;
     this.openingShare = Infinity;
     this.share = this.endingPauseMs = 0;
     this.isInBursts = false;

@@ -35,6 +35,17 @@ export interface Loss {
   readonly isDoubtful?: boolean;
   /** It is undefined if members cannot tell who loses. */
   readonly clients?: Clients | undefined;
+  readonly toll?: Toll | undefined;
+}
+
+/** Counts one loss from its onset to its last lost work. The object is kept up to date until that loss is over. */
+export interface Toll {
+  lost: number;
+  /** Counts all work of that time. */
+  count: number;
+  ms: number;
+  /** This is the time since the last lost work. */
+  agoMs: number;
 }
 
 export interface Clients {
