@@ -10,6 +10,7 @@ import {
   splitAdvice,
   symptomTitles,
   formatEnd,
+  formatLostWork,
   formatReturns,
   formatSeconds,
 } from '@muster/explain';
@@ -53,7 +54,10 @@ export function problemLines(screen: Screen, problem: Problem, setting: ProblemS
   return [
     ...hanging(screen, `${label}: ${title}`, '').map((line, at) => (at === 0 ? line.replace(label, paint) : line)),
     ...noteSentences(problem).flatMap(indented),
-    ...indented(impactSentence(problem)),
+    ...indented(formatLostWork(problem)),
+    ...indented(
+      problem.lostWork ? impactSentence(problem).replace('Impact:', 'At its worst:') : impactSentence(problem),
+    ),
     ...affectedLines(screen, problem),
     ...(isOpen ? adviceLines(screen, advice, setting) : []),
     ...indented(reason && `Details: ${reason}`),

@@ -1,6 +1,6 @@
 /** What `GET /cluster/problems/history?days=30&key=KEY&limit=200` answers. */
 import { z } from 'zod';
-import { severitySchema } from './problems.js';
+import { lostWorkSchema, severitySchema } from './problems.js';
 
 /** A problem that is over, at its worst. */
 export const pastProblemSchema = z.object({
@@ -9,6 +9,9 @@ export const pastProblemSchema = z.object({
   title: z.string(),
   openedAtUnixMs: z.int().min(0),
   closedAtUnixMs: z.int().min(0),
+  /** These two are as in a closed problem. */
+  lostWork: lostWorkSchema.optional(),
+  lastedMs: z.int().min(0).optional(),
   /** Whether any receiver got it. */
   wasSent: z.boolean(),
   /** What silenced it at its end: `muted`, or the kind of a silence. */

@@ -120,6 +120,20 @@ export type ProblemSymptom = z.infer<typeof problemSymptomSchema>;
 export const teamLinkSchema = z.object({ name: z.string(), url: z.string() });
 export type TeamLink = z.infer<typeof teamLinkSchema>;
 
+/** The work that a problem has lost beyond the usual errors. A request that fails in several services counts once. */
+export const lostWorkSchema = z.object({
+  count: z.int().min(1),
+  /** What most of it was: `request`, `message`, `delivery attempt`, `run` or `call`. More may be added. */
+  unit: z.string(),
+  /** An estimate, for the route and period with the most hurt clients. Absent: not known. */
+  clients: z.int().min(1).optional(),
+  /** From the first to the last lost work. Absent: not known. */
+  durationMs: z.int().min(0).optional(),
+  /** More may have been lost, as before a change of leader or while no member answered. Absent: false. */
+  isPartial: z.literal(true).optional(),
+});
+export type LostWork = z.infer<typeof lostWorkSchema>;
+
 export const problemSchema = z.object({
   /**
    * `service/billing`, `dependency/db:5432`, `group/orders`, `job/billing/invoices`, `script/scripts/backup`,
@@ -145,8 +159,12 @@ export const problemSchema = z.object({
   memberCount: z.int().min(0),
   /** When the problem began. Together with the key, this identifies the problem. */
   openedAtUnixMs: z.int().min(0),
-  /** When the trouble ended; the other fields then describe it at its worst. Absent while it lasts. */
+  /** When Muster saw that the trouble had ended; its texts then describe it at its worst. Absent while it lasts. */
   closedAtUnixMs: z.int().min(0).optional(),
+  /** Only once it is closed. Absent: none was counted. */
+  lostWork: lostWorkSchema.optional(),
+  /** How long a closed problem lasted, without the time that Muster took to see its end. Absent: not known. */
+  lastedMs: z.int().min(0).optional(),
   /** Only with the kind `back`: the title that it had at its worst. */
   earlier: z.string().optional(),
   /** The key of the larger problem in which it was merged. */

@@ -1,13 +1,30 @@
 /** How a closed problem has ended. */
-import type { Problem } from '@muster/contracts';
-import { formatSeconds } from './format.js';
+import type { LostWork, Problem } from '@muster/contracts';
+import { formatCount, formatSeconds } from './format.js';
 
 /** A slowdown that lasts closes without having ended. */
 export const isAccepted = ({ timeline }: Pick<Problem, 'timeline'>): boolean => timeline?.at(-1)?.kind === 'accepted';
 
+type Period = Pick<Problem, 'openedAtUnixMs' | 'closedAtUnixMs' | 'lastedMs'>;
+
+/** Without a measured duration, a closed problem has lasted for as long as it was open. */
+export const measureLastedMs = ({ openedAtUnixMs, closedAtUnixMs = 0, lastedMs }: Period): number =>
+  lastedMs ?? closedAtUnixMs - openedAtUnixMs;
+
+/** `about 350 requests in 70 s, for about 60 clients`. */
+export function describeLostWork({ count, unit, clients, durationMs, isPartial }: LostWork): string {
+  const qualify = (value: number): string => (isPartial ? 'at least ' : value > 1 ? 'about ' : '');
+  const time = durationMs === undefined || count === 1 ? '' : ` in ${formatSeconds(Math.max(1000, durationMs))}`;
+  const hurt = Math.min(clients ?? 0, count);
+  return `${qualify(count)}${formatCount(count, unit)}${time}${hurt ? `, for ${qualify(hurt)}${formatCount(hurt, 'client')}` : ''}`;
+}
+
+export const formatLostWork = ({ lostWork }: Pick<Problem, 'lostWork'>): string =>
+  lostWork === undefined ? '' : `Lost in total: ${describeLostWork(lostWork)}.`;
+
 /** `resolved after 3 min`. */
 export function formatEnd(problem: Problem): string {
-  const { openedAtUnixMs, closedAtUnixMs = 0, partOf } = problem;
+  const { partOf } = problem;
   if (partOf !== undefined) return `merged into ${partOf}`;
-  return `${isAccepted(problem) ? 'accepted as the new normal' : 'resolved'} after ${formatSeconds(closedAtUnixMs - openedAtUnixMs)}`;
+  return `${isAccepted(problem) ? 'accepted as the new normal' : 'resolved'} after ${formatSeconds(measureLastedMs(problem))}`;
 }

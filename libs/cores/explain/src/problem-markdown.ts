@@ -3,6 +3,7 @@ import type { Problem } from '@muster/contracts';
 import { splitAdvice } from './advice.js';
 import { symptomTitles } from './affected.js';
 import { affectedName, affectedTree, type Branch, rootOf } from './problem-tree.js';
+import { describeLostWork, measureLastedMs } from './problem-end.js';
 import { plain, formatCount, formatSeconds } from './format.js';
 
 /** Words that GitHub and others would turn into a link or a mention, escaped or not. */
@@ -45,13 +46,14 @@ export function problemMarkdown(problem: Problem, isoOf: (unixMs: number) => str
   const end =
     closedAtUnixMs === undefined
       ? 'not yet'
-      : `${moment(closedAtUnixMs)}, after ${formatSeconds(closedAtUnixMs - openedAtUnixMs)}`;
+      : `${moment(closedAtUnixMs)}, after ${formatSeconds(measureLastedMs(problem))}`;
   const more = memberCount > nodeIds.length ? ` and ${formatCount(memberCount - nodeIds.length, 'other')}` : '';
   const facts = [
     [root?.label, root?.name],
     ['Earlier', problem.earlier],
     ['Severity', problem.severity],
     ['Impact', problem.impact],
+    ['Lost in total', problem.lostWork && describeLostWork(problem.lostWork)],
     ['Started', moment(openedAtUnixMs)],
     partOf === undefined ? ['Resolved', end] : ['Merged', `into ${partOf} at ${end}`],
     ['Came back', returns && formatReturns(returns)],

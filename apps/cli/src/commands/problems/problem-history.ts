@@ -1,6 +1,6 @@
 /** `muster problems --history`: the problems of the last 30 days, and their noisiest sources. */
 import type { PastProblem, ProblemHistory } from '@muster/contracts';
-import { formatCount, formatSeconds, plain } from '@muster/explain';
+import { formatCount, formatSeconds, measureLastedMs, plain } from '@muster/explain';
 import { readProblemHistory, readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
@@ -14,7 +14,9 @@ const SOURCES: readonly Column[] = [
   { title: 'SOURCE' },
   ...['PROBLEMS', 'SENT', 'CRITICAL', 'OPEN FOR'].map((title) => ({ title, align: 'right' }) as const),
 ];
-const PROBLEMS: readonly Column[] = ['OPENED', 'LASTED', 'SEVERITY', 'HANDLING', 'PROBLEM'].map((title) => ({ title }));
+const PROBLEMS: readonly Column[] = ['OPENED', 'LASTED', 'LOST', 'SEVERITY', 'HANDLING', 'PROBLEM'].map((title) => ({
+  title,
+}));
 
 export async function runProblemHistory(
   context: CliContext,
@@ -51,13 +53,14 @@ function linesOf({ sinceUnixMs, problems, omittedCount, noisiest }: ProblemHisto
 }
 
 function rowOf(problem: PastProblem): string[] {
-  const { openedAtUnixMs, closedAtUnixMs, severity, title, wasSent, silencedAs, acknowledgedBy, partOf } = problem;
+  const { openedAtUnixMs, lostWork, severity, title, wasSent, silencedAs, acknowledgedBy, partOf } = problem;
   const handling = [
     wasSent ? 'sent' : 'not sent',
     silencedAs,
     acknowledgedBy && `acknowledged by ${acknowledgedBy}`,
     partOf && 'merged',
   ];
-  const lasted = formatSeconds(closedAtUnixMs - openedAtUnixMs);
-  return [formatMoment(openedAtUnixMs), lasted, severity, handling.filter(Boolean).join(', '), title].map(plain);
+  const lasted = formatSeconds(measureLastedMs(problem));
+  const lost = lostWork ? `${lostWork.isPartial ? 'at least ' : ''}${formatCount(lostWork.count, lostWork.unit)}` : '-';
+  return [formatMoment(openedAtUnixMs), lasted, lost, severity, handling.filter(Boolean).join(', '), title].map(plain);
 }

@@ -1,11 +1,12 @@
 /** The first lines of a problem's page. Pure. */
 import type { Problem } from '@muster/contracts';
-import { formatSeconds, isAccepted } from '@muster/explain';
+import { formatSeconds, isAccepted, measureLastedMs } from '@muster/explain';
 
 export type HeadingTexts = Readonly<Record<'title' | 'headline' | 'lead', string>>;
 
 /** Titles are in the present tense, so the headline of a closed problem says first how it ended. */
-export function headingOf({ title, openedAtUnixMs, closedAtUnixMs, partOf, timeline }: Problem): HeadingTexts {
+export function headingOf(problem: Problem): HeadingTexts {
+  const { title, closedAtUnixMs, partOf, timeline } = problem;
   if (closedAtUnixMs === undefined) return { title, headline: `${title}.`, lead: '' };
   const lead = 'Impact and details describe the problem at its worst.';
   if (partOf !== undefined) return { title, headline: `Merged into a larger problem: ${title}.`, lead };
@@ -15,6 +16,6 @@ export function headingOf({ title, openedAtUnixMs, closedAtUnixMs, partOf, timel
       headline: `Accepted as the new baseline: ${title}.`,
       lead: `It had not recovered. ${lead}`,
     };
-  const headline = `Resolved after ${formatSeconds(closedAtUnixMs - openedAtUnixMs)}: ${title}.`;
+  const headline = `Resolved after ${formatSeconds(measureLastedMs(problem))}: ${title}.`;
   return { title: `Resolved: ${title}`, headline, lead };
 }

@@ -1,6 +1,6 @@
 /** The first screen of a problem, below its title: who is affected, what to do, and the details. */
 import type { Affected, Problem } from '@muster/contracts';
-import { affectedName, formatNames, splitAdvice, symptomTitles } from '@muster/explain';
+import { affectedName, describeLostWork, formatNames, splitAdvice, symptomTitles } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Command } from './command.js';
 import styles from './summary.module.css';
@@ -9,11 +9,12 @@ import styles from './summary.module.css';
 const NAMED_MAX = 6;
 
 export function Summary({ problem }: { readonly problem: Problem }): ReactNode {
-  const { impact, affected = [], advice, reason, earlier, closedAtUnixMs, links = [] } = problem;
+  const { impact, affected = [], advice, reason, earlier, closedAtUnixMs, lostWork, links = [] } = problem;
   const isOpen = closedAtUnixMs === undefined;
   const symptoms = symptomTitles(problem);
   return (
     <div className={styles.summary}>
+      {lostWork && <Row title="Lost in total">{describeLostWork(lostWork).replace(/^a/, 'A')}.</Row>}
       {impact ? <Row title="Impact">{impact}</Row> : null}
       {affected.length > 0 && <Row title="Affected">{formatAffected(affected)}</Row>}
       {isOpen && advice !== '' && (

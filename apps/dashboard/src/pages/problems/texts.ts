@@ -1,6 +1,6 @@
 /** The sentences of the list of problems. Pure. */
 import type { ClusterProblems, PastProblem, ProblemSource } from '@muster/contracts';
-import { formatCount, formatSeconds, hasKey } from '@muster/explain';
+import { describeLostWork, formatCount, formatSeconds, hasKey, measureLastedMs } from '@muster/explain';
 import { labelOf } from '../../parts/silences/texts.js';
 
 export function headlineOf({ problems, omittedCount, mutes }: ClusterProblems): Record<'headline' | 'rest', string> {
@@ -19,7 +19,8 @@ export function headlineOf({ problems, omittedCount, mutes }: ClusterProblems): 
 
 export const outcomeOf = (past: PastProblem): string =>
   [
-    `${past.severity === 'critical' ? 'Critical' : 'Warning'}, lasted ${formatSeconds(past.closedAtUnixMs - past.openedAtUnixMs)}`,
+    `${past.severity === 'critical' ? 'Critical' : 'Warning'}, lasted ${formatSeconds(measureLastedMs(past))}`,
+    past.lostWork && `lost ${describeLostWork({ ...past.lostWork, durationMs: undefined })}`,
     past.wasSent ? 'sent' : 'not sent',
     past.silencedAs && labelOf(past.silencedAs).toLowerCase(),
     past.acknowledgedBy && `acknowledged by ${past.acknowledgedBy}`,

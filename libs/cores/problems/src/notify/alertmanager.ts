@@ -4,7 +4,7 @@
  * message therefore ends the alerts with the old labels, and fires alerts with the new labels.
  */
 import type { Problem, Severity } from '@muster/contracts';
-import { impactSentence } from '@muster/explain';
+import { formatLostWork, impactSentence } from '@muster/explain';
 import { extractKeyName } from '../input/facts.js';
 import { isPage } from '../severity/severity.js';
 import { readPageNumber } from '../state/last-sent.js';
@@ -89,6 +89,7 @@ function describeAlert(notification: ProblemNotification, sender: Sender): strin
   const problem = prepareForReceiver(notification.problem, sender);
   const lines = [
     sender.hasReasons && notification.change === 'worsened' && formatNewSymptom(notification),
+    formatLostWork(problem),
     impactSentence(problem),
     formatAffected(problem),
     ...listAdviceLines(problem.advice),

@@ -48,6 +48,8 @@ function buildFreshEntry(notification: ProblemNotification, receiver: string, at
     receiver,
     key: problem.key,
     openedAtUnixMs: problem.openedAtUnixMs,
+    // The title of a recovery would not say what has been resolved.
+    title: (problem.kind === 'back' && lastSent?.title) || problem.title,
     severity: keepsSeverity ? lastSent.severity : problem.severity,
     ...(areMembersRunning && { wasAlive: true as const }),
     extent: computeExtent(notification, audience),

@@ -103,9 +103,10 @@ function compareNotifications(first: ProblemNotification, second: ProblemNotific
 const findEntry = (entries: readonly NotificationLogEntry[], problem: Problem): NotificationLogEntry | undefined =>
   entries.find((entry) => isSameProblem(entry, problem));
 
-function findClosing(problem: TrackedProblem, { confirmed, attempted }: ReceiverEntries): Pending | undefined {
-  const unconfirmed = findEntry(attempted, problem);
-  const lastSent = findEntry(confirmed, problem) ?? unconfirmed;
+function findClosing(closed: TrackedProblem, { confirmed, attempted }: ReceiverEntries): Pending | undefined {
+  const unconfirmed = findEntry(attempted, closed);
+  const lastSent = findEntry(confirmed, closed) ?? unconfirmed;
+  const problem = { ...closed, title: lastSent?.title ?? closed.title };
   return lastSent && { change: 'closed', problem, lastSent, ...(unconfirmed && { unconfirmed }), waitedShare: 1 };
 }
 

@@ -7,11 +7,13 @@ import {
   affectedSentence,
   asSentence,
   formatCount,
+  formatLostWork,
   formatReturns,
   formatSeconds,
   impactSentence,
   isAccepted,
   listCommands,
+  measureLastedMs,
   plain,
   splitAdvice,
 } from '@muster/explain';
@@ -195,16 +197,17 @@ function formatFooter({ change, problem }: ProblemNotification, { formatTime }: 
   return `${start}${zone === NO_ZONE ? '' : `Key: ${plain(key)}`}`.trim();
 }
 
-const formatDuration = ({ openedAtUnixMs, closedAtUnixMs }: Problem, { nowUnixMs }: Sender): string =>
-  formatSeconds((closedAtUnixMs ?? nowUnixMs) - openedAtUnixMs);
+const formatDuration = (problem: Problem, { nowUnixMs }: Sender): string =>
+  formatSeconds(measureLastedMs({ closedAtUnixMs: nowUnixMs, ...removeTrackingFields(problem) }));
 
 function describeClosing({ problem, decision }: ProblemNotification, sender: Sender): string[] {
   const { title, kind } = problem;
   if (decision === 'improvement') return [`✅ Downgraded to a warning: ${title}`, impactSentence(problem)];
   const duration = formatDuration(problem, sender);
-  if (!isAccepted(problem)) return [`✅ Resolved after ${duration}: ${title}`];
+  const lost = formatLostWork(removeTrackingFields(problem));
+  if (!isAccepted(problem)) return [`✅ Resolved after ${duration}: ${title}`, lost];
   const level = kind === 'degraded' ? 'slow' : 'failing as often';
-  return [`☑️ Accepted as the new normal after ${duration}, and still ${level}: ${title}`];
+  return [`☑️ Accepted as the new normal after ${duration}, and still ${level}: ${title}`, lost];
 }
 
 function describeAcknowledgement({ problem }: ProblemNotification): string[] {

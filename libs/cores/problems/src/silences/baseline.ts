@@ -39,7 +39,8 @@ export function listSilenceableSymptoms(problem: Problem): readonly ProblemSympt
  */
 export function buildBaseline(problem: Problem, sent?: NotificationLogEntry): NotificationLogEntry {
   const notification = { change: 'opened', problem, lastSent: sent ?? null, audience: problem.affected ?? [] } as const;
-  return buildLogEntry(notification, '', sent?.atUnixMs ?? 0);
+  const { title: _title, ...entry } = buildLogEntry(notification, '', sent?.atUnixMs ?? 0);
+  return entry;
 }
 
 /** True if an error that was marked as expected now also occurs on a route that the silence does not cover. */

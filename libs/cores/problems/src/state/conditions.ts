@@ -60,6 +60,8 @@ export interface TrackedProblem extends Problem, TrackingFields {
   readonly recentShares?: readonly ShareSample[];
   /** Says whether the loss has lately grown. The leader keeps this value only in memory. */
   readonly lossTrend?: LossTrend;
+  /** `lostWork` and `lastedMs` hold only while the problem has this closing time, because it may have resumed since. */
+  readonly totalsAtUnixMs?: number | undefined;
 }
 
 export interface TrackingContext {
@@ -103,8 +105,14 @@ export const removeTrackingFields = ({
   lostShare: _lostShare,
   failureIds: _failureIds,
   lossTrend: _lossTrend,
+  totalsAtUnixMs = -1,
+  lostWork,
+  lastedMs,
   ...problem
-}: TrackedProblem): Problem => problem;
+}: TrackedProblem): Problem =>
+  totalsAtUnixMs === problem.closedAtUnixMs
+    ? { ...problem, ...(lostWork && { lostWork }), ...(lastedMs !== undefined && { lastedMs }) }
+    : problem;
 
 export const buildRepairConditionId = (repair: Repair): string => `repair/${repair}`;
 export const isRepairCondition = (id: string): boolean => id.startsWith('repair/');

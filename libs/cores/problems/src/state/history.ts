@@ -32,7 +32,7 @@ export function recordFinding(stored: Problem & TrackingFields, finding: Finding
   const podFault = takePodFault(stored, finding);
   const hasChanged = isReplacement || symptoms.hasChanged || affected.hasChanged || entries.length > 0 || podFault;
   if (!hasChanged) return stored;
-  const { openedAtUnixMs, timeline = [], returns } = stored;
+  const { openedAtUnixMs, timeline = [], returns, lostWork } = stored;
   const { crashedKeys: _replacedBelow, ...worstForm } = isReplacement ? finding : stored;
   const problem = {
     ...worstForm,
@@ -41,6 +41,7 @@ export function recordFinding(stored: Problem & TrackingFields, finding: Finding
     openedAtUnixMs,
     timeline,
     ...(returns && { returns }),
+    ...(lostWork && { lostWork }),
     ...(symptoms.merged.length > 0 && { symptoms: symptoms.merged }),
     ...(affected.merged.length > 0 && { affected: affected.merged }),
     ...(affected.crashedKeys.length > 0 && { crashedKeys: affected.crashedKeys }),

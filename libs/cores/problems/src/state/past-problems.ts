@@ -3,8 +3,10 @@
  * records. The records are stored in pages, so that a closing rewrites only one page instead of the whole history.
  */
 import type { PastProblem, Problem, ProblemHistory, ProblemSource } from '@muster/contracts';
+import { measureLastedMs } from '@muster/explain';
 import { isPage } from '../severity/severity.js';
 import { truncate } from '../input/limits.js';
+import { removeTrackingFields } from './conditions.js';
 import { findLastDelivery } from './log-name.js';
 import { type HistoryPage, muteOf, type ProblemEdit, type ProblemState } from './problem-state.js';
 
@@ -78,6 +80,7 @@ export function problemHistory(
 
 function buildRecord(problem: Problem, state: ProblemState): PastProblem {
   const { key, severity, title, openedAtUnixMs, closedAtUnixMs = openedAtUnixMs, acknowledged, partOf } = problem;
+  const { lostWork, lastedMs } = removeTrackingFields(problem);
   const silencedAs = problem.silenced?.kind ?? (muteOf(state, key, closedAtUnixMs) && 'muted');
   return {
     key,
@@ -85,6 +88,8 @@ function buildRecord(problem: Problem, state: ProblemState): PastProblem {
     title: truncate(title, TITLE_LENGTH_MAX),
     openedAtUnixMs,
     closedAtUnixMs,
+    ...(lostWork && { lostWork }),
+    ...(lastedMs !== undefined && { lastedMs }),
     wasSent: findLastDelivery(state, problem) !== undefined,
     ...(silencedAs && { silencedAs }),
     ...(acknowledged && { acknowledgedBy: acknowledged.by }),
@@ -108,5 +113,5 @@ const summarizeSource = (key: string, records: readonly PastProblem[]): ProblemS
   count: records.length,
   sentCount: records.filter(({ wasSent }) => wasSent).length,
   criticalCount: records.filter(({ severity }) => isPage(severity)).length,
-  openMs: records.reduce((sum, record) => sum + record.closedAtUnixMs - record.openedAtUnixMs, 0),
+  openMs: records.reduce((sum, record) => sum + measureLastedMs(record), 0),
 });

@@ -16,6 +16,8 @@ export interface NotificationLogEntry {
   readonly receiver: string;
   readonly key: string;
   readonly openedAtUnixMs: number;
+  /** The problem closes under this title, which the receiver has got. Releases up to 1.5 do not store it. */
+  readonly title?: string | undefined;
   /** The severity that was last sent. Releases up to 1.3 store the highest severity ever sent instead. */
   readonly severity: Severity;
   /** Set if the problem's members were still running at the time of the message, so that a later crash must be sent. */

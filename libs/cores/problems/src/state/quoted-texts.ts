@@ -90,6 +90,7 @@ export function erasure(state: ProblemState, key: string | null): Erasure {
     edits: [
       ...closed.map((problem) => ({ kind: 'close', problem: eraseIfSelected(problem) }) as const),
       ...open.map((problem) => ({ kind: 'put', problem: eraseIfSelected(problem) }) as const),
+      ...eraseInLog(state, isSelected),
       ...eraseInHistory(state, isSelected),
       ...eraseInSilences(state, isSelected),
     ],
@@ -108,6 +109,11 @@ const erasePathsInTitle = <T extends { readonly title: string }>(item: T): T => 
   ...item,
   title: item.title.replaceAll(ROUTE_PATH, ERASED_PATH),
 });
+
+const eraseInLog = ({ told }: ProblemState, isSelected: KeyFilter): ProblemEdit[] =>
+  told.flatMap(({ title, ...entry }) =>
+    title && isSelected(entry) ? { kind: 'told', told: erasePathsInTitle({ ...entry, title }) } : [],
+  );
 
 const eraseInHistory = (state: ProblemState, isSelected: KeyFilter): ProblemEdit[] =>
   listHistoryPages(state)

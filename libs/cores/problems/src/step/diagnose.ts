@@ -11,7 +11,7 @@ import type { Findings } from '../state/review.js';
 import { findSymptoms } from '../symptoms/symptoms.js';
 import type { Stages } from '../text/explanation.js';
 import { wordIncident } from '../text/incident.js';
-import { type Learned, NOTHING_LEARNED, Topology } from '../topology/topology.js';
+import { type Context, type Learned, NOTHING_LEARNED, Topology } from '../topology/topology.js';
 import { judgeIncident } from '../verdict/judge-incident.js';
 import { buildFinding } from './finding.js';
 
@@ -27,6 +27,7 @@ export const NOTHING_CARRIED: Carried = { memory: NO_MEMORY, learned: NOTHING_LE
 export interface Diagnosis extends Findings {
   readonly stages: Stages;
   readonly carried: Carried;
+  readonly context: Context;
 }
 
 export function diagnose(facts: Facts, openProblems: readonly JudgedProblem[], carried = NOTHING_CARRIED): Diagnosis {
@@ -48,6 +49,7 @@ export function diagnose(facts: Facts, openProblems: readonly JudgedProblem[], c
     unknown: outlook.unknown,
     covering: outlook.covering,
     accepted: outlook.accepted,
+    context,
     stages: { topology, graph, incidents, found },
     carried: { memory, learned: topology.learned, verdicts: addedTime.verdicts },
   };

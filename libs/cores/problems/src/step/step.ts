@@ -14,6 +14,7 @@ import { edited, type ProblemEdit, type ProblemState } from '../state/problem-st
 import { redacted } from '../state/quoted-texts.js';
 import { mapEnds } from '../state/resolution.js';
 import { type Findings, review, type ReviewContext, withPresent } from '../state/review.js';
+import { Totals } from '../state/totals.js';
 import type { Stages } from '../text/explanation.js';
 import { collectCoverageFacts } from './coverage-facts.js';
 import { diagnose, NOTHING_CARRIED } from './diagnose.js';
@@ -58,6 +59,8 @@ export class StepState {
   foundAtUnixMs: ReadonlyMap<string, number> = new Map();
   /** Holds the open problems for which the replicated state has no room. */
   omitted: readonly Problem[] = [];
+  /** Maps the key of each problem that has not closed to the work that it has lost. */
+  totals = new Map<string, Totals>();
 
   /** `redact` removes secrets from the errors and routes that a problem quotes. */
   constructor(readonly redact: (text: string) => string = (text) => text) {}
@@ -97,6 +100,7 @@ export function step(state: StepState, input: Input): readonly ProblemEdit[] {
       state.present = [];
       state.foundAtUnixMs = new Map();
       state.omitted = [];
+      state.totals = new Map();
   }
   return NO_EDITS;
 }
@@ -107,18 +111,38 @@ function evaluate(state: StepState, tick: Tick): readonly ProblemEdit[] {
   const facts = { ...tick.facts, nowUnixMs, reports: state.reports.view(nowMs), endedAtUnixMs: mapEnds(stored) };
   const { open } = withPresent(stored, state.present);
   state.reports.coverage.advance(collectCoverageFacts(facts, state.reports, open), nowMs);
-  const { carried, stages, ...findings } = diagnose(facts, open, state.carried);
+  const { carried, stages, context, ...findings } = diagnose(facts, open, state.carried);
   state.carried = carried;
   state.onStages?.(stages);
   const before = { state: stored, present: state.present, nowUnixMs };
-  const edits = keepLastNotes(takeFindings(state, findings, { ...tick, sinceUnixMs: facts.sinceUnixMs }), before);
+  const reviewed = takeFindings(state, findings, { ...tick, sinceUnixMs: facts.sinceUnixMs });
+  const edits = keepLastNotes(reviewed, before).map((edit) => addTotals(edit, state));
+  const after = edited(stored, edits);
+  state.totals = new Map(
+    after.open.map(({ key, openedAtUnixMs }) => {
+      const isInherited = openedAtUnixMs < facts.sinceUnixMs || open.some((problem) => problem.key === key);
+      const totals = state.totals.get(key) ?? new Totals(openedAtUnixMs, isInherited);
+      totals.follow(key, stages.incidents, context);
+      return [key, totals];
+    }),
+  );
   const closing = edits.flatMap((edit) => (edit.kind === 'close' ? redacted(edit.problem, state.redact) : []));
   return [
     ...edits,
-    ...updateSilences({ state: edited(stored, edits), present: state.present, nowUnixMs }),
+    ...updateSilences({ state: after, present: state.present, nowUnixMs }),
     ...rememberClosingWarnings(stored, closing),
     ...buildHistoryEdits(stored, closing, nowUnixMs),
   ];
+}
+
+/** A problem that was over before this leader began keeps the totals that it has. */
+function addTotals(edit: ProblemEdit, { totals }: StepState): ProblemEdit {
+  if ((edit.kind !== 'put' && edit.kind !== 'close') || edit.problem.closedAtUnixMs === undefined) return edit;
+  const { key, lostWork, closedAtUnixMs, totalsAtUnixMs } = edit.problem;
+  const sum = totals.get(key)?.sumUp(lostWork);
+  if (sum?.lastedMs === undefined && totalsAtUnixMs === closedAtUnixMs) return edit;
+  const { lastedMs: _outdated, ...problem } = edit.problem;
+  return sum === undefined ? edit : { ...edit, problem: { ...problem, ...sum, totalsAtUnixMs: closedAtUnixMs } };
 }
 
 /**

@@ -1,14 +1,19 @@
 /**
  * The share in a message is within ten points of the share that is lost, beyond chance. No message says that nothing
- * fails while work is lost. The property reads the sentences, because those are what people get.
+ * fails while work is lost. The property reads the sentences, because those are what people get. After the repair, the
+ * problem closes under a title that was sent, with the true total and the true duration.
  */
+import { computeReportSeconds } from '../allowances.js';
 import { drawLoss, formatLoss, isHit, listPresentForms, type Loss } from '../loss.js';
-import { type Heard, Play, type Truth } from '../play.js';
+import { type Heard, isSent, Play, type Truth } from '../play.js';
 import { generateSystem, nameSeries } from '../system.js';
 import { formatTime, type Property } from './property.js';
 
 const SECONDS = 90;
 const POINTS = 0.1;
+const CLOSED_SECONDS_MAX = 200;
+/** A total may be wrong by this share, beyond what the chance of the usual refusals explains. */
+const TOTAL_ERROR = 1 / 6;
 /** A count strays further than this many standard deviations in about one message of 400. */
 const DEVIATIONS = 3;
 /** A share may rest on as little as the work of the agent's window. */
@@ -30,7 +35,9 @@ export const checkTruth: Property = (seed, random) => {
   const loss = drawLoss(random, system, listPresentForms(system), 0.25);
   const play = new Play(system).lose(loss).runUntil(SECONDS);
   const heard = play.heard.filter(({ second, problem }) => second > 0 && problem.closedAtUnixMs === undefined);
-  const [untruth] = heard.flatMap((message) => findUntruth(play, loss, message) ?? []);
+  const [ofOpen] = heard.flatMap((message) => findUntruth(play, loss, message) ?? []);
+  play.repair().runUntil(SECONDS + CLOSED_SECONDS_MAX, () => !isSent(play));
+  const untruth = ofOpen ?? findUntrueClosing(play, loss);
   return { plays: [play], isApplied: heard.length > 0, violation: untruth && `${formatLoss(loss)}, but ${untruth}` };
 };
 
@@ -47,6 +54,32 @@ function findUntruth(play: Play, loss: Loss, { second, problem }: Heard): string
     return `${formatTime(second)}: "${sentence}" (true: ${allowed}%)`;
   }
   return undefined;
+}
+
+function findUntrueClosing({ heard, truths, system }: Play, loss: Loss): string | undefined {
+  const closings = heard.filter(({ change, second }) => change === 'closed' && second > SECONDS);
+  const titles = heard.flatMap(({ change, problem }) => (change === 'closed' ? [] : problem.title));
+  const renamed = closings.find(({ problem }) => !titles.includes(problem.title));
+  if (renamed !== undefined) return `it closes as "${renamed.problem.title}", which was never sent`;
+  const [closing, other] = closings.filter(({ problem }) => problem.partOf === undefined);
+  // Only a problem that is the single one of the play must hold the whole loss.
+  if (closing === undefined || other !== undefined || heard.some(({ second }) => second <= 0)) return undefined;
+  const { lostWork, lastedMs = 0 } = closing.problem;
+  const losing = truths.filter(({ lost }) => lost > 0);
+  const lost = losing.reduce((sum, truth) => sum + truth.lost, 0);
+  const seconds = (losing.at(-1)?.until ?? 0) - (losing[0]?.from ?? 0);
+  const said = `it closes with ${JSON.stringify({ lostWork, lastedMs })} (true: ${lost} in ${seconds} s)`;
+  // Work that hangs may never end. A missing reply behind a gateway that answers 200 is nobody's failed work either.
+  const mayBeUncounted = loss.form === 'hanging' || (loss.form === 'missing-reply' && system.isWrapping);
+  if (lostWork === undefined) return mayBeUncounted ? undefined : said;
+  const mistaken = losing.reduce((sum, truth) => sum + truth.mistaken, 0);
+  const byChance = DEVIATIONS * Math.sqrt(1 + mistaken);
+  const margin = TOTAL_ERROR * lost + byChance;
+  if (lostWork.isPartial) return lostWork.count > lost + margin ? said : undefined;
+  const isTimeTrue = [lastedMs, lostWork.durationMs ?? 0].every(
+    (ms) => Math.abs(ms / 1000 - seconds) <= computeReportSeconds(system, loss) + (seconds * byChance) / lost,
+  );
+  return isTimeTrue && Math.abs(lostWork.count - lost) <= margin ? undefined : said;
 }
 
 export function readClaims(sentence: string): Claim[] {
