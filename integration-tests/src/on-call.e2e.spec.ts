@@ -38,7 +38,7 @@ test(
     await muster('ack web --reason looking');
     await sent(/Acknowledged by ada: .*\nNote: looking\n.*service\/web/);
     await muster('forget web');
-    await sent(/Resolved after .*\nKey: service\/web/);
+    await sent(/Resolved after .*\n(?:Lost in total: .*\n)?Key: service\/web/);
 
     await first.kill();
     await server.start(env);

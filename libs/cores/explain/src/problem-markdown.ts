@@ -46,7 +46,7 @@ export function problemMarkdown(problem: Problem, isoOf: (unixMs: number) => str
   const end =
     closedAtUnixMs === undefined
       ? 'not yet'
-      : `${moment(closedAtUnixMs)}, after ${formatSeconds(measureLastedMs(problem))}`;
+      : `${moment(closedAtUnixMs)}${problem.lastedMs === undefined ? ', after' : '; it lasted'} ${formatSeconds(measureLastedMs(problem))}`;
   const more = memberCount > nodeIds.length ? ` and ${formatCount(memberCount - nodeIds.length, 'other')}` : '';
   const facts = [
     [root?.label, root?.name],

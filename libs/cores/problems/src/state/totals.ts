@@ -63,17 +63,19 @@ export class Totals {
   sumUp(stored: LostWork | undefined): Pick<Problem, 'lostWork' | 'lastedMs'> | undefined {
     const all = [...this.parts.values()].filter(({ lost }) => lost >= 1);
     const calls = all.filter(({ route }) => isTarget(route));
-    const work = all.length === calls.length ? calls : chooseParts(all.filter(({ route }) => !isTarget(route)));
+    // Work that has caught its error has ended well, so it only shows for how long the trouble went on.
+    const own = all.filter(({ route, form }) => !isTarget(route) && form !== 'caught');
+    const work = own.length === 0 ? calls : chooseParts(own);
     const count = Math.round(work === calls ? sumLost(calls) : countOnce(work, calls, this.dependencies));
     if (count === 0 || (this.isPartial && count < (stored?.count ?? 0)))
       return stored && { lostWork: { count: stored.count, unit: stored.unit, isPartial: true } };
     const from = Math.min(...work.map(({ fromUnixMs }) => fromUnixMs));
     const until = Math.max(...work.map(({ untilUnixMs }) => untilUnixMs));
     // The problem itself may be longer than its loss, as when a cache has hidden failing calls.
-    const laterCalls = calls.map(({ untilUnixMs }) => untilUnixMs).filter((at) => at > until + RECOVERY_MS);
+    const later = all.map(({ untilUnixMs }) => untilUnixMs).filter((at) => at > until + RECOVERY_MS);
     const hasBegunEarlier = this.isPartial || this.otherTroubleAtUnixMs > 0 || this.openedAtUnixMs < from - RECOVERY_MS;
     const start = hasBegunEarlier ? Math.min(from, this.openedAtUnixMs) : from;
-    const lastedMs = Math.round(Math.max(start, until, this.otherTroubleAtUnixMs, ...laterCalls) - start);
+    const lastedMs = Math.round(Math.max(start, until, this.otherTroubleAtUnixMs, ...later) - start);
     const unit = nameUnit(work.reduce((most, part) => (part.lost > most.lost ? part : most)).route);
     const extent = this.isPartial
       ? { isPartial: true as const }
@@ -97,7 +99,12 @@ export class Totals {
       (part) => part.key === key && part.form === form && part.route === route && part.untilUnixMs > onsetUnixMs + 1000,
     );
     this.parts.set(toll, {
-      ...{ key, form, route, lost: 0, untilUnixMs: 0, seenAtUnixMs: nowUnixMs },
+      key,
+      form,
+      route,
+      lost: 0,
+      untilUnixMs: 0,
+      seenAtUnixMs: nowUnixMs,
       target: symptom.kind === 'calls' ? symptom.target.key : undefined,
       before: isOlder ? toll.lost : Math.min(toll.lost, sumLost(overlapping)),
       fromUnixMs: isOlder ? nowUnixMs : onsetUnixMs,
