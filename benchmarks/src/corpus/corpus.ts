@@ -8,6 +8,7 @@ import { busyLoops } from '../busy-loops.js';
 import { machineConditions } from '../conditions.js';
 import { printLine } from '../progress.js';
 import type { BenchReport, BenchResult } from '../report.js';
+import { advisesInsertedRollback, insertRelease } from './harmless-release.js';
 import { APPLICATIONS, type Pair, PAIRS, pairsNamed, QUICK } from './pairs.js';
 import { formatAlert } from './play/latency-peer.js';
 import { printMessage } from './play/watch.js';
@@ -27,6 +28,8 @@ export interface CorpusOptions {
   readonly resume?: boolean;
   readonly replay?: boolean;
   readonly save?: boolean;
+  readonly release?: string;
+  readonly lead?: number;
 }
 
 const PLAYED = new Runs(join(CACHE, 'runs'), 'gz');
@@ -99,7 +102,10 @@ const isMiss = ({ verdict, blame }: Score): boolean =>
  * Returns the current recordings with today's scores, and the totals of all recordings, with the saved ones where they
  * differ. A recording of a released agent is shown only if its score changes.
  */
-function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): { runs: Map<string, Run>; totals: BenchResult[] } {
+function replayAll(pairs: readonly Pair[], options: CorpusOptions): { runs: Map<string, Run>; totals: BenchResult[] } {
+  const { save, release, lead = 0 } = options;
+  if (save && release !== undefined) throw new Error('Scores with --release cannot be saved.');
+  const inserted = { n: 0, value: 0 };
   const current = new Map<string, Run>();
   const scores: { readonly now: Score; readonly saved: Score }[] = [];
   for (const set of readdirSync(RECORDINGS)) {
@@ -107,8 +113,16 @@ function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): { runs: Map
     for (const [name, known] of runs.read()) {
       const pair = pairs.find((one) => one.name === name);
       if (pair === undefined) continue;
-      const messages = runs.replay(name);
-      const run = { ...known, score: scoreOf(pair.fault.cause, known, messages) };
+      const { cause } = pair.fault;
+      const rewrite =
+        release === undefined ? undefined : insertRelease(runs.linesOf(name), cause, known.truth, release, lead);
+      const messages = runs.replay(name, rewrite);
+      if (rewrite) inserted.n += 1;
+      if (advisesInsertedRollback(messages)) {
+        inserted.value += 1;
+        printLine(lineOf(name, 'advises to roll back the harmless release'));
+      }
+      const run = { ...known, score: scoreOf(cause, known, messages) };
       scores.push({ now: run.score, saved: known.score });
       const [now, before] = [formatScore(run.score), formatScore(known.score)];
       if (save) runs.save(name, run);
@@ -133,6 +147,13 @@ function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): { runs: Map
     const old = saved.find(({ metric }) => metric === row.metric);
     return old === undefined || isDeepStrictEqual(old, row) ? [row] : [row, { ...old, peer: 'saved' }];
   });
+  if (release !== undefined)
+    totals.push({
+      case: 'all recordings',
+      metric: 'rollback of the harmless release',
+      unit: 'of n pairs',
+      ...inserted,
+    });
   return { runs: current, totals };
 }
 

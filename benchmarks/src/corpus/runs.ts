@@ -61,16 +61,20 @@ export class Runs<Entry = Run> {
     return CODECS[this.codec].decompress(readFileSync(this.fileOf(name)));
   }
 
+  linesOf(name: string): Line[] {
+    return objectsIn(this.recordingOf(name)) as Line[];
+  }
+
   /** Of each heartbeat, as the line that an agent writes to a direct lane. */
   heartbeatBytes(name: string): number[] {
-    return (objectsIn(this.recordingOf(name)) as Line[]).flatMap((line) =>
+    return this.linesOf(name).flatMap((line) =>
       line.kind === 'beat' ? Buffer.byteLength(`${JSON.stringify({ v: 1, kind: 'beat', beat: line.beat })}\n`) : [],
     );
   }
 
   /** The messages that today's rules give. */
   replay(name: string, rewrite = (line: Line): Line => line): Message[] {
-    const [header, ...lines] = objectsIn(this.recordingOf(name)) as [Header, ...Line[]];
+    const [header, ...lines] = this.linesOf(name) as [Header, ...Line[]];
     const replay = new Replay(header, redactStored);
     for (const line of lines) replay.take(rewrite(line));
     const result = replay.result();

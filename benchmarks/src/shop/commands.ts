@@ -33,6 +33,8 @@ export function addShopBenchmarks(
     .option('--in-a-row', 'play the faults of each named application one after the other, on one Muster')
     .option('--seed <n>', 'with --in-a-row: decides order and pauses; with --replay too, judges that play', count)
     .option('--replay', 'judge the committed recordings, with no server')
+    .option('--release <role>', 'with --replay: puts in a harmless release of the faulty, caller or unrelated services')
+    .option('--lead <s>', 'with --release: that long before each fault, or as early as the recording allows', count, 15)
     .option('--save', 'write the recordings and scores that `npm test` checks')
     .option('--jobs <n>', 'pairs at a time', count, 4)
     .option('--busy-loops <n>', 'processes that use up the CPU meanwhile', count)

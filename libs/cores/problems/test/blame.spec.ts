@@ -146,7 +146,7 @@ describe('the caller', () => {
   });
 
   test.each([
-    [true, 'shop: version 1.1.0 is timing out on its calls to HTTP server at prices.internal:80', 'version'],
+    [true, 'shop: calls to HTTP server at prices.internal:80 are timing out on the new version 1.1.0', 'version'],
     [false, 'shop: calls to HTTP server at prices.internal:80 are timing out on the new version 1.1.0', 'unknown'],
   ])('timeouts that came with a release blame it only beside old members that work: %s', (keepsOld, title, kind) => {
     world.deploy('shop', '1.1.0', { keepsOld });
@@ -154,6 +154,7 @@ describe('the caller', () => {
     world.run(30);
     expect(world.told).toMatchObject([{ title, cause: { kind } }]);
     expect(world.told[0]?.reason.includes('Muster cannot tell whether')).toBe(!keepsOld);
+    expect(world.told[0]?.advice.includes('Roll shop back to 1.0.0.')).toBe(keepsOld);
   });
 
   test.each([

@@ -465,14 +465,14 @@ describe('messages', () => {
     ]);
   });
 
-  test('the heap warning of a new version advises a rollback', () => {
+  test('the heap warning of a new version names that version, and orders no rollback', () => {
     const fresh = world.add('billing', 1, { tags: { version: '2' } });
     for (let seq = 1; seq <= 5; seq++) {
       world.report(fresh, { seq, nearLimits: [{ resource: 'heap', used: 90, limit: 100 }] });
       world.run(1);
     }
     expect(titles()).toEqual(['billing-3 is running out of heap memory on the new version 2']);
-    expect(world.open[0]?.advice).toMatch(/^If this started with 2, roll back to 1\. Restart/);
+    expect(world.open[0]?.advice).toMatch(/^Restart billing-3/);
   });
 
   test('a version that fails 2 % of its requests is blamed, until it is rolled back', () => {

@@ -96,8 +96,11 @@ test('the later rollout of another Deployment hides no bad release', () => {
   expect(world.open).toMatchObject([{ nodeIds, advice: `Roll shop back to ${OLD}.` }]);
 });
 
-test('a route that fails names the new release', () => {
-  const nodeIds = rollOut(tagsOf('shop', OLD), tagsOf('shop', NEW), 0);
+test('a route that fails names the new release, and without its earlier counts orders no rollback', () => {
+  start(tagsOf('shop', OLD));
+  run(120);
+  const { nodeIds } = start(tagsOf('shop', NEW));
+  run(10);
   const routes = [{ route: 'POST /a', n: 20, failures: { ...BUG, failed: 20 } }];
   world.report(nodeIds, { results: { count: 0, failed: 0, routes } });
   world.run(20);
@@ -105,7 +108,7 @@ test('a route that fails names the new release', () => {
     {
       title: expect.stringContaining(`on the new release ${NEW}`),
       reason: expect.stringContaining(`They share release ${NEW}, unlike the 2 other members.`),
-      advice: expect.stringContaining(`roll back to ${OLD}`),
+      advice: 'Fix the error that shop throws at tax.ts:41.',
     },
   ]);
 });

@@ -25,7 +25,7 @@ test.each([
 ])('a later failure of %s is not blamed on the rollback from %s', (good, broken) => {
   release(good, 50);
   release(broken, 25, 'TypeError');
-  expect(describeOpen()).toContain(`roll back to ${good}`);
+  expect(describeOpen()).toContain(`Roll shop back to ${good}.`);
   release(good, 100);
   fail(10, 'RangeError');
   expect(describeOpen()).toBe('shop: GET /a returns 500. Fix the error that shop throws at RangeError (cart.js:1).');
@@ -45,14 +45,14 @@ test('a version that fails from the moment of a rollback is named, without advic
 test('a release that is deployed again after its rollback is new again', () => {
   for (const version of ['aa', 'bb', 'aa']) release(version, 50);
   release('bb', 15, 'TypeError');
-  expect(describeOpen()).toContain('on the new version bb. If this started with bb, roll back to aa.');
+  expect(describeOpen()).toContain('on the new version bb. Roll shop back to aa.');
 });
 
 test('a failed fix is rolled back to the last good release, and not to the one that it was to fix', () => {
   release('1.0.0', 50);
   release('1.1.0', 25, 'TypeError');
   release('1.1.1', 15, 'RangeError');
-  expect(describeOpen()).toContain('roll back to 1.0.0 (1.1.0 had faults too).');
+  expect(describeOpen()).toContain('Roll shop back to 1.0.0 (1.1.0 had faults too).');
 });
 
 test('a release is not mentioned for an error that the previous release had too', () => {
@@ -62,15 +62,39 @@ test('a release is not mentioned for an error that the previous release had too'
   expect(describeOpen()).toBe('shop: GET /a returns 500. Fix the error that shop throws at TypeError (cart.js:1).');
 });
 
-test('a release is not mentioned for a route that has worked on it for minutes', () => {
+test.each([15, 60, 400])('a release is not mentioned for a route that has worked on it for %i s', (seconds) => {
   release('1.0.0', 50);
-  release('1.1.0', 400);
-  fail(15, 'TypeError');
-  expect(describeOpen()).not.toContain('1.0.0');
+  release('1.1.0', seconds);
+  fail(60, 'TypeError');
+  expect(world.told.map(({ title, advice }) => `${title}. ${advice}`)).toEqual([
+    'shop: GET /a returns 500. Fix the error that shop throws at TypeError (cart.js:1).',
+  ]);
+});
+
+test('a release is named, and not rolled back, if the route had no work on the release before', () => {
+  world.change('shop', { perSecond: 0 });
+  release('1.0.0', 50);
+  world.change('shop', { perSecond: 5 });
+  release('1.1.0', 15, 'TypeError');
+  expect(world.open).toMatchObject([
+    {
+      title: 'shop: GET /a returns 500 on the new version 1.1.0',
+      reason: expect.stringContaining('Muster cannot tell whether 1.1.0 is at fault.'),
+      advice: 'Fix the error that shop throws at TypeError (cart.js:1).',
+    },
+  ]);
+});
+
+test('a release whose cold start has failed is not blamed for a fault after minutes of good work', () => {
+  release('1.0.0', 50);
+  release('1.1.0', 3, 'Error');
+  fail(300);
+  fail(30, 'TypeError');
+  expect(describeOpen()).toBe('shop: GET /a returns 500. Fix the error that shop throws at TypeError (cart.js:1).');
 });
 
 test.each([
-  ['1.2.0', 'on the new version 1.2.0. Roll shop back to 1.1.0, or fix the error in the details.'],
+  ['1.2.0', 'on the new version 1.2.0. Roll shop back to 1.1.0. Fix the error in the details.'],
   ['1.0.0', 'since the rollback to version 1.0.0. 1.0.0 may not fit what 1.1.0 left behind.'],
 ])(
   'if %s crashes at its start while no member serves, the release that ran last is the previous one',

@@ -46,12 +46,6 @@ export function describeEnvironmentDifferences(change: Change): string[] {
   ];
 }
 
-/** Returns the version or release to roll back to, or undefined if neither has changed. */
-export function findRollbackVersion({ before, now }: Change): string | undefined {
-  if (isOtherRelease(before.tags, now.tags)) return releaseIn(before.tags);
-  return before.version === now.version ? undefined : before.version;
-}
-
 /** Says whether the release or the version has changed. The list is empty if the processes report neither. */
 export function formatVersions({ before, now }: Change): string[] {
   if (isOtherRelease(before.tags, now.tags)) {

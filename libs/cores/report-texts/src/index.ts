@@ -1,9 +1,4 @@
-export {
-  describeEnvironmentDifferences,
-  formatVersions,
-  findRollbackVersion,
-  describeTargetDifferences,
-} from './differences.js';
+export { describeEnvironmentDifferences, formatVersions, describeTargetDifferences } from './differences.js';
 export {
   type CommandName,
   COMMANDS,

@@ -34,6 +34,7 @@ export type { DryTopic } from './ledger/flows/topic-flow.js';
 export type { MissedJob } from './jobs/job.js';
 export type { FailedProgram } from './jobs/program.js';
 export { isOtherRelease, identifyTrack } from './releases/releases.js';
+export type { Comparison, Work } from './releases/release-record.js';
 export { isOfRollout, type Rollout } from './releases/rollouts.js';
 export { isReaderOf, listSubscribedDestinations } from './targets/destinations.js';
 export {

@@ -61,11 +61,12 @@ export class Reports {
     // A program that is observed by its spans names its version only after its first span, so that heartbeat counts as
     // its first too.
     const isFirstBeat = received.seq === 0 || (!received.hasVersion && beat.tags['version'] !== undefined);
-    received.deployments.take(beat, isBlocked ? undefined : received.results, isFirstBeat, nowMs);
+    const increments = this.baselines.take(beat, nowMs - received.firstAtMs, nowMs);
+    const previousResults = isBlocked ? undefined : received.results;
+    received.deployments.take(beat, { previousResults, isFirstBeat, increments }, nowMs);
     received.deployments.starts.takeBeat(received.start, beat, nowMs);
     if (!isBlocked && beat.results !== undefined) received.deployments.recentChanges.take(beat.results, nowMs);
     updateState(received, beat, nowMs);
-    this.baselines.take(beat, nowMs - received.firstAtMs, nowMs);
     if (nowUnixMs !== undefined) {
       this.baselines.takeJobs(beat, nowUnixMs);
       this.judgePrograms(nowUnixMs);
@@ -181,7 +182,7 @@ export class Reports {
       },
       measureAgeMs: (nodeId) => nowMs - (receivedByNode.get(nodeId)?.firstAtMs ?? -Infinity),
       findDeployments: (service) => deploymentsByService.get(service)?.buildView(nowMs),
-      findReleaseRecords: (service, rollout) => deploymentsByService.get(service)?.findRecords(rollout),
+      compareWork: (service, rollout, work) => deploymentsByService.get(service)?.compare(rollout, work) ?? 'unknown',
       findStarts: (service) => deploymentsByService.get(service)?.starts,
       findRecentChanges: (service) => deploymentsByService.get(service)?.recentChanges,
       findLatestStart: (node) => {

@@ -23,7 +23,8 @@ import type { CoverageView } from './partitions/coverage.js';
 import type { Seats } from './partitions/seats.js';
 import type { PodFacts } from './processes/pod.js';
 import type { RecentChangesView } from './releases/recent-changes.js';
-import type { ReleaseRecords, Rollout } from './releases/rollouts.js';
+import type { Comparison, Work } from './releases/release-record.js';
+import type { Rollout } from './releases/rollouts.js';
 import type { Start, StartsView } from './releases/starts.js';
 import type { Tally } from './learning/chance.js';
 
@@ -126,8 +127,8 @@ export interface ReportsView {
    */
   measureAgeMs(nodeId: string): number;
   findDeployments(service: string): DeploymentsView | undefined;
-  /** Returns how the two versions of a rollout of the service have done. */
-  findReleaseRecords(service: string, rollout: Rollout): ReleaseRecords | undefined;
+  /** Compares how some work has done on the two releases of a rollout. */
+  compareWork(service: string, rollout: Rollout, work: Work): Comparison;
   findStarts(service: string): StartsView | undefined;
   findRecentChanges(service: string): RecentChangesView | undefined;
   /** Returns the latest process of a node, even if that process crashed during startup. */

@@ -13,7 +13,6 @@ import {
   findServerError,
   GROWN_TIMES,
   HANDFUL,
-  isOfRollout,
   JUMP,
   type Rollout,
   SINCE_START_MS,
@@ -27,7 +26,7 @@ import type { Fault } from '../input/fault.js';
 import { mayHideTrouble } from '../input/observation.js';
 import { countFailedOrSlowCalls, countSlowCalls } from '../symptoms/of-calls.js';
 import type { CallsSymptom } from '../symptoms/symptom.js';
-import { findSharedRollout } from '../topology/rollouts.js';
+import { findSuspectRelease, type SuspectRelease } from '../topology/rollouts.js';
 import type { Context } from '../topology/topology.js';
 import { computeMeanDurationMs, computeWorkRate, divideOrZero } from './added-time.js';
 import { listNotableCalls } from './by-calls.js';
@@ -54,7 +53,7 @@ export function explainByCaller(graph: Graph, context: Context): void {
   for (const calls of listNotableCalls(graph)) {
     const { key, service, target } = calls;
     if (!mayBeCallersFault(calls, graph)) continue;
-    const rollout = findRolloutThatBroughtTrouble(calls, context.facts);
+    const rollout = findWorseRelease(calls, context.facts);
     const mistake = findMistake(calls, rollout, context);
     if (mistake === undefined) continue;
     // The called service sees the same timeouts as requests that their caller has abandoned.
@@ -147,22 +146,18 @@ function findCallSurge(symptom: CallsSymptom, context: Context): CallerMistake |
   return hasMultiplied && (answersMore || goesOn) ? { fault: 'call-surge', perWork } : undefined;
 }
 
-/**
- * Returns the recent rollout with which the trouble came. The calls must never have worked on the new release, while
- * they worked up to the last report of the process that it replaces.
- */
-function findRolloutThatBroughtTrouble(symptom: CallsSymptom, facts: Facts): Rollout | undefined {
+/** Returns the caller's release if these calls are worse on it than on the release before. */
+function findWorseRelease(symptom: CallsSymptom, facts: Facts): SuspectRelease | undefined {
   const { service, calls } = symptom;
-  const members = calls.map(({ from }) => from);
-  const rollout = findSharedRollout(service.name, members, facts);
-  const record = rollout && facts.reports?.findReleaseRecords(service.name, rollout)?.own;
-  if (rollout === undefined || record === undefined) return undefined;
-  const worksOnNewRelease =
-    calls.some(({ to }) => record.findFirstSuccessMs(to) !== undefined) ||
-    doGetAnswers(
-      listOtherCallers(symptom).filter(({ from }) => from.service === service.name && isOfRollout(from, rollout)),
-    );
-  return !worksOnNewRelease && calls.some((report) => didWorkBefore(report, facts)) ? rollout : undefined;
+  const others = listOtherCallers(symptom).filter(({ from }) => from.service === service.name);
+  const peers = doGetAnswers(others) ? others.map(({ from }) => from) : [];
+  const work = { name: calls[0]?.to ?? '', outcome: 'failed' } as const;
+  const release = findSuspectRelease(
+    service,
+    { members: [...new Set(calls.map(({ from }) => from))], work, peers },
+    facts,
+  );
+  return release?.isWorse ? release : undefined;
 }
 
 function didWorkBefore({ from, to }: Calls, { reports }: Facts): boolean {

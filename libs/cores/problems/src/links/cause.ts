@@ -3,7 +3,8 @@
  *
  * The kinds themselves are the rows of `traits.ts`. A kind that this file does not name is a `ServiceCause`.
  */
-import type { Address, Calls, Destination, NewAddress, Rollout, Target } from '@muster/reports';
+import type { Address, Calls, Destination, NewAddress, Target } from '@muster/reports';
+import type { SuspectRelease } from '../topology/rollouts.js';
 import type { Watched } from '../input/facts.js';
 import type { JudgedProblem } from '../input/past.js';
 import type { WorkSymptom } from '../symptoms/loss.js';
@@ -131,7 +132,7 @@ export interface CallerCause extends ServiceCause<'caller', CallsSymptom> {
   readonly calls: CallsSymptom;
   readonly mistake: CallerMistake;
   /** Holds the rollout with which the timeouts came, if there is one. */
-  readonly rollout: Rollout | undefined;
+  readonly rollout: SuspectRelease | undefined;
 }
 
 /** Describes the loss of most members of a zone. */
@@ -197,7 +198,7 @@ export interface SlowCause extends BaseCause<'slow', SlowSymptom> {
   /** Says where the added time is spent, in the last slow service of the chain of calls. */
   readonly breakdown: Breakdown;
   /** Holds the rollout if a new version is to blame. */
-  readonly rollout: Rollout | undefined;
+  readonly rollout: SuspectRelease | undefined;
   /** Holds the calls of other members to the same target, which show whether the target is slow for everybody. */
   readonly others: Readonly<Record<'slow' | 'quick', readonly Calls[]>> | undefined;
   readonly members: readonly Watched[];

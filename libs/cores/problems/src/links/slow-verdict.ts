@@ -11,17 +11,14 @@ import {
   HANDFUL,
   isJob,
   isOfQueue,
-  isOfRollout,
-  type Rollout,
   type SlowWork,
   sumBy,
-  identifyTrack,
   keepCallsToSameServers,
 } from '@muster/reports';
 import { mayHideTrouble } from '../input/observation.js';
 import { listSlowWork } from '../symptoms/of-slow-work.js';
 import { TRAITS } from '../topology/members.js';
-import { findSharedRollout } from '../topology/rollouts.js';
+import { findSuspectRelease, type SuspectRelease } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { computeThreadShare, computeGrowth, computeMeanDurationMs, type Wait } from './added-time.js';
 import { type Breakdown, computeBreakdown, isLongPoll } from './breakdown.js';
@@ -161,21 +158,14 @@ function classifyOtherCallers({ members }: Breakdown, wait: Wait): OtherCallers 
   return { slow, quick };
 }
 
-/**
- * Returns the rollout to blame for a slowdown. A new version is blamed if it has been slow since its first request, or
- * if several of its members are slow while members of an older version are quick.
- */
-function findSlowerRollout(
-  { service, fault, slow: [worst], members, peers }: Breakdown,
-  { facts }: Context,
-): Rollout | undefined {
-  const rollout = findSharedRollout(service.name, members, facts);
-  if (rollout === undefined || worst === undefined || fault === 'traffic' || fault === 'starved') return undefined;
-  const hasQuickMember = peers.some((peer) => isOfRollout(peer, rollout));
-  if (members.length === 0 || hasQuickMember) return undefined;
-  const hasOlderPeer = peers.some(({ tags }) => rollout.track === undefined || identifyTrack(tags) === rollout.track);
-  const isSlowSinceRollout = worst.isSinceStart && (facts.reports?.nowMs ?? 0) - worst.sinceMs <= rollout.agoMs;
-  return isSlowSinceRollout || (members.length > 1 && hasOlderPeer) ? rollout : undefined;
+/** Returns the release of the slow members if it is worse than the one before. */
+function findSlowerRollout(breakdown: Breakdown, { facts }: Context): SuspectRelease | undefined {
+  const { service, fault, members, peers } = breakdown;
+  const [worst] = breakdown.slow;
+  if (worst === undefined || members.length === 0 || fault === 'traffic' || fault === 'starved') return undefined;
+  const sinceUnixMs = facts.nowUnixMs - ((facts.reports?.nowMs ?? 0) - worst.sinceMs);
+  const release = findSuspectRelease(service, { members, peers, sinceUnixMs, isFromStart: worst.isSinceStart }, facts);
+  return release?.isWorse ? release : undefined;
 }
 
 /** Returns the key of a host if the slow members get too little CPU, and all of them run on that host. */

@@ -11,7 +11,7 @@ import {
 } from '@muster/reports';
 import { getFreshReport, convertToUnixMs, type Facts } from '../input/facts.js';
 import { isHiddenFault } from '../input/fault.js';
-import { findRolloutAtOnset } from '../topology/rollouts.js';
+import { findSuspectRelease } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { ANY_ROUTE, computeLostRate, type Found, losesWrites, type LossSymptom } from './loss.js';
 import { findRejections } from './of-rejections.js';
@@ -80,8 +80,8 @@ function findCaught({ errors }: BaselinesView, service: Service, { facts, past }
     const sinceMs = readNowMs(facts) - caught.sinceMs;
     // Work that meets a new error has probably not ended as it should if a write has failed, or since a release.
     const isInDoubt = !losesWrites({ caught, isMaterial });
-    const onset = [{ sinceUnixMs: convertToUnixMs(sinceMs, facts) }];
-    const isLost = !isInDoubt || findRolloutAtOnset(service.name, [member], onset, facts) !== undefined;
+    const trouble = { members: [member], sinceUnixMs: convertToUnixMs(sinceMs, facts) };
+    const isLost = !isInDoubt || findSuspectRelease(service, trouble, facts) !== undefined;
     const lost = isLost ? tally.failed : 0;
     const loss: Loss = {
       sinceMs,

@@ -4,7 +4,7 @@ import { type Crashes, isOfRollout, LOOP_OVER_AFTER, NEAR_MS, PATTERN_FROM, QUIC
 import { type Facts, findLatest, convertToUnixMs, getFreshReport, isDealtWith, type Watched } from '../input/facts.js';
 import { isBack, isScoredForFailures, readLastWords, readLossKind } from '../input/prose.js';
 import { isExcused } from '../topology/members.js';
-import { listRollouts } from '../topology/rollouts.js';
+import { compareReleases, listRollouts } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { CrashSymptom, LimitSymptom, MemberSymptom, ShortageSymptom, VersionSymptom } from './symptom.js';
 
@@ -112,7 +112,9 @@ export function findVersionSymptoms(service: Service, { facts }: Context): Versi
     if (blame === null) continue;
     const members = service.expected.filter((member) => isOfRollout(member, rollout) && member.status !== 'DOWN');
     const common = { key: service.key, service, isMaterial: true, sinceUnixMs: convertToUnixMs(agoMs, facts) };
-    if (members.length > 0) return [{ kind: 'version', ...common, rollout: { ...rollout, blame }, members }];
+    const work = { name: blame.route, outcome: 'failed' } as const;
+    if (members.length > 0 && compareReleases(service, rollout, { work }, facts) === 'worse')
+      return [{ kind: 'version', ...common, rollout: { ...rollout, blame, isWorse: true }, members }];
   }
   return [];
 }

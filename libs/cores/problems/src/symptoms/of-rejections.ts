@@ -12,7 +12,7 @@ import {
   sumBy,
   WINDOW_MS,
 } from '@muster/reports';
-import { findRolloutBeforeLoss } from '../topology/rollouts.js';
+import { findSuspectRelease } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { ANY_ROUTE, computeLostRate, type Found, type RejectedSymptom } from './loss.js';
 
@@ -70,7 +70,8 @@ function mayBeIntended(rejected: Rejected, routeCount: number, service: Service,
   const isPartOfOneRoute = routeCount <= 1 && loss.share < NEARLY_ALL;
   if (!mayBeOneUser && !isPartOfOneRoute && !loss.isDoubtful) return false;
   // One route also refuses a part of its work when something is sold out, but then no error or release comes with it.
-  return !(counted && isUnplanned(counted)) && !(loss.isReplaced && findRolloutBeforeLoss(service, loss, facts));
+  const trouble = { work: { name: route, outcome: 'rejected' }, sinceUnixMs: facts.nowUnixMs - loss.sinceMs } as const;
+  return !(counted && isUnplanned(counted)) && !(loss.isReplaced && findSuspectRelease(service, trouble, facts));
 }
 
 /** True if the service's good work is mostly that of handlers, and not that of routes. */

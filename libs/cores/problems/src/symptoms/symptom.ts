@@ -8,12 +8,12 @@ import type {
   Form,
   Gap,
   MissedJob,
-  Rollout,
   SlowWork,
   Tally,
   Target,
 } from '@muster/reports';
 import type { Facts, Job, Outage, Script, Watched } from '../input/facts.js';
+import type { SuspectRelease } from '../topology/rollouts.js';
 import type { Service } from '../topology/topology.js';
 import type { Base } from './base.js';
 import type { LossSymptom } from './loss.js';
@@ -134,7 +134,7 @@ export interface LimitSymptom extends OfMember {
 /** The new version of a service fails more often than the previous version. */
 export interface VersionSymptom extends OfService {
   readonly kind: 'version';
-  readonly rollout: Rollout & { readonly blame: NonNullable<Rollout['blame']> };
+  readonly rollout: SuspectRelease & { readonly blame: NonNullable<SuspectRelease['blame']> };
   readonly members: readonly Watched[];
 }
 
@@ -243,3 +243,6 @@ export const listMembersWithSymptoms = (symptoms: readonly Pick<OfMember, 'membe
  */
 export const isSlowness = (symptom: Symptom): boolean =>
   symptom.kind === 'slow' || (symptom.kind === 'group' && symptom.condition === 'lags');
+
+export const findOnset = (symptoms: readonly { readonly sinceUnixMs: number }[]): number =>
+  Math.min(...symptoms.map(({ sinceUnixMs }) => sinceUnixMs));

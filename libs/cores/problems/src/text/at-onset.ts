@@ -1,12 +1,12 @@
 /**
  * Lists what changed in a service when its loss of work began. The text says only that these things happened at the same
- * time, because nothing shows that one of them is the cause. Releases are left to `mentionRollout`.
+ * time, because nothing shows that one of them is the cause. Releases are left to `mentionRelease`.
  */
 import { formatNames, plain } from '@muster/explain';
 import { formatFailure } from '@muster/report-texts';
 import { AT_ONSET, formatTargetName, WINDOW_MS } from '@muster/reports';
 import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
-import { findRolloutAtOnset } from '../topology/rollouts.js';
+import { findSuspectRelease } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { listNodeIds } from './phrases.js';
 
@@ -26,7 +26,7 @@ export function formatChangesAtOnset(service: Service, sinceUnixMs: number, cont
   const { reports } = facts;
   if (reports === undefined) return '';
   const onset = { service, atMs: reports.nowMs - (facts.nowUnixMs - sinceUnixMs), facts: { ...facts, reports } };
-  const isRelease = findRolloutAtOnset(service.name, service.expected, [{ sinceUnixMs }], facts) !== undefined;
+  const isRelease = findSuspectRelease(service, { sinceUnixMs }, facts) !== undefined;
   const changes = [
     ...listDroppedTargets(onset),
     ...listNewTopics(onset),

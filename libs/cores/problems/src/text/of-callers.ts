@@ -3,19 +3,11 @@ import { formatMean, formatMs, formatNames } from '@muster/explain';
 import { chooseCallNouns, formatTargetSummary } from '@muster/report-texts';
 import type { CallerCause } from '../links/cause.js';
 import { groupByRoute } from '../links/own-work.js';
-import { filterByKind } from '../symptoms/symptom.js';
-import { findSharedRollout } from '../topology/rollouts.js';
-import { nameRollout } from '../verdict/suspects.js';
+import { filterByKind, findOnset } from '../symptoms/symptom.js';
 import { formatRoutes } from './of-work.js';
 import { formatCommonestOperation } from './operations.js';
 import { formatRoughMs, joinSentences, listNodeIds } from './phrases.js';
-import {
-  adviseOnRelease,
-  formatOnRelease,
-  formatRollbackTarget,
-  formatRolloutAge,
-  mentionRollout,
-} from './rollouts.js';
+import { addRelease, mentionRelease } from './rollouts.js';
 import { wordFullPool } from './strain.js';
 import type { Wording, WordingContext, Words } from './words.js';
 
@@ -40,27 +32,22 @@ export const wordThreadPool: Wording<'thread-pool'> = ({ key, service, members, 
     ),
     advice,
   };
-  return mentionRollout(words, findSharedRollout(service.name, members, context.facts));
+  return mentionRelease(words, service, { members, sinceUnixMs: findOnset(symptoms) }, context.facts);
 };
 
 export const wordCaller: Wording<'caller'> = (cause, context) => {
-  const { key, service, calls, rollout, mistake } = cause;
+  const { key, service, calls, rollout, isUnknown } = cause;
   const words = wordCallersFault(cause, context);
   const reason = joinSentences(
     words.reason,
     formatTargetSummary({ ...calls.target, failing: [...calls.calls] }),
     formatFailingRoutes(key, context),
   );
-  if (rollout === undefined || mistake.fault === 'new-release') return { ...words, reason };
-  return {
-    title: `${words.title} ${formatOnRelease(rollout)}`,
-    reason: `${reason} ${formatRolloutAge(rollout)}`,
-    advice: joinSentences(formatRollbackTarget(rollout) && adviseOnRelease(service.name, rollout), words.advice),
-  };
+  return addRelease({ ...words, reason }, service, rollout && { ...rollout, isWorse: !isUnknown });
 };
 
 function wordCallersFault(cause: CallerCause, { facts }: WordingContext): Words {
-  const { service, calls, mistake } = cause;
+  const { service, calls, mistake, rollout, isUnknown } = cause;
   const { name } = service;
   const { target } = calls;
   const [, nouns] = chooseCallNouns(target);
@@ -85,28 +72,16 @@ function wordCallersFault(cause: CallerCause, { facts }: WordingContext): Words 
     case 'tls-setting':
       return {
         title: `${name}: since its restart, the TLS handshake with ${target.name} fails`,
-        reason: `These ${nouns} worked until that restart, and have never worked since.`,
+        reason: `These ${nouns} worked until that restart, and have failed since.`,
         advice: `Check the TLS settings of ${name} for ${target.place}: whether that port expects TLS at once or by STARTTLS, and the versions and client certificates that it accepts.`,
       };
-    case 'new-release':
-      return wordNewRelease(cause);
+    case 'new-release': {
+      const history = `These ${nouns} worked on ${rollout?.previous}, and have failed on ${rollout?.version} from its start.`;
+      return {
+        title: `${name}: ${nouns} to ${target.name} are timing out`,
+        reason: joinSentences(history, !isUnknown && `${target.name} answers other ${nouns}.`),
+        advice: `${isUnknown ? `Check whether ${target.name} responds from where ${name} runs. If it does, compare` : 'Compare'} the ${nouns} of both releases, and their timeouts.`,
+      };
+    }
   }
-}
-
-function wordNewRelease({ service: { name }, calls: { target }, rollout, isUnknown }: CallerCause): Words {
-  if (rollout === undefined) return { title: '', reason: '', advice: '' };
-  const [, nouns] = chooseCallNouns(target);
-  const history = `These ${nouns} worked on ${rollout.previous}, and have never worked on ${rollout.version}. ${formatRolloutAge(rollout)}`;
-  if (!isUnknown)
-    return {
-      title: `${name}: ${nameRollout(rollout)} is timing out on its ${nouns} to ${target.name}`,
-      reason: `${history} ${target.name} answers other ${nouns}.`,
-      advice: `${adviseOnRelease(name, rollout)} Then compare the ${nouns} and their timeouts.`,
-    };
-  const rollback = formatRollbackTarget(rollout);
-  return {
-    title: `${name}: ${nouns} to ${target.name} are timing out ${formatOnRelease(rollout)}`,
-    reason: `${history} Muster cannot tell whether ${nameRollout(rollout)} or ${target.name} is at fault.`,
-    advice: `Check whether ${target.name} responds from where ${name} runs. If it does, ${rollback ? `roll ${name} ${rollback}` : `compare the ${nouns} and their timeouts`}.`,
-  };
 }

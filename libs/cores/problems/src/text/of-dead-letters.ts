@@ -6,11 +6,10 @@ import type { Facts } from '../input/facts.js';
 import { describeFailingHandler, lookFor } from '../input/observation.js';
 import type { DeadLettersSymptom } from '../symptoms/loss.js';
 import { filterByKind } from '../symptoms/symptom.js';
-import { findRolloutAtOnset } from '../topology/rollouts.js';
 import { formatChangesAtOnset } from './at-onset.js';
 import { describeSenders, formatCountedError } from './of-hidden.js';
 import { formatUsualShare, joinSentences, wordSighting } from './phrases.js';
-import { mentionRollout } from './rollouts.js';
+import { mentionRelease } from './rollouts.js';
 import type { Wording } from './words.js';
 
 export const formatDeadLettersTitle = ({ service, loss }: DeadLettersSymptom): string =>
@@ -38,7 +37,7 @@ export const wordDeadLetters: Wording<'dead-letters'> = ({ key, service, symptom
   const place = error?.at ?? thrown?.failures.at;
   const counts = `${formatNumber(passedOn)} of ${formatCount(count, 'record')}`;
   const usual = formatUsualShare(usualShare);
-  const senders = describeSenders(from, service, context);
+  const senders = describeSenders(from, leading, context);
   const ofHandler = {
     title: formatDeadLettersTitle(leading),
     reason: plain(
@@ -53,7 +52,7 @@ export const wordDeadLetters: Wording<'dead-letters'> = ({ key, service, symptom
       `Compare a recent record in ${to} with what ${service.name} expects${place ? ` at ${place}` : ''}, and fix the handler or the sender.${leading.isRetried ? '' : ` Then replay the records in ${to}.`}`,
     ),
   };
-  const words = mentionRollout(ofHandler, findRolloutAtOnset(service.name, service.expected, [leading], facts));
+  const words = mentionRelease(ofHandler, service, { sinceUnixMs: leading.sinceUnixMs }, facts);
   const atOnset = joinSentences(...senders.releases, formatChangesAtOnset(service, leading.sinceUnixMs, context));
   return { ...words, reason: joinSentences(words.reason, plain(atOnset)), timeline: senders.timeline };
 };

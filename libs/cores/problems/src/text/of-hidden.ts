@@ -3,16 +3,16 @@ import type { CountedError } from '@muster/contracts';
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
 import { FAILURES_MIN, findTopicOfInput, formatWork, isRequest, sumBy, WINDOW_MS } from '@muster/reports';
 import { type Facts, findEarliest, getFreshReport } from '../input/facts.js';
-import { losesWrites, type DrySymptom } from '../symptoms/loss.js';
-import { filterByKind, listMembersWithSymptoms } from '../symptoms/symptom.js';
-import { findRolloutAtOnset, listRecentRollouts } from '../topology/rollouts.js';
+import { losesWrites, type DrySymptom, type LossSymptom } from '../symptoms/loss.js';
+import { filterByKind, findOnset, listMembersWithSymptoms } from '../symptoms/symptom.js';
+import { findSuspectRelease } from '../topology/rollouts.js';
 import type { Service } from '../topology/topology.js';
 import { type ErrorGroup, groupByError } from '../verdict/of-hidden.js';
 import { nameRollout } from '../verdict/suspects.js';
 import { formatChangesAtOnset } from './at-onset.js';
 import { listDeployments } from './changes.js';
 import { adviseOnPlace, chooseVerb, chooseWorkNoun, joinSentences } from './phrases.js';
-import { mentionRollout } from './rollouts.js';
+import { mentionRelease } from './rollouts.js';
 import type { Wording, WordingContext } from './words.js';
 
 /** Formats an error, such as `TokenExpiredError: jwt expired, at verify (auth.ts:12)`. */
@@ -104,7 +104,12 @@ export const wordCaught: Wording<'caught'> = ({ key, service, symptoms }, { fact
     ),
     advice: adviseOnError(leading),
   };
-  return mentionRollout(words, findRolloutAtOnset(service.name, listMembersWithSymptoms(symptoms), symptoms, facts));
+  return mentionRelease(
+    words,
+    service,
+    { members: listMembersWithSymptoms(symptoms), sinceUnixMs: findOnset(symptoms) },
+    facts,
+  );
 };
 
 export const formatDryTitle = ({ service, route }: DrySymptom): string =>
@@ -126,19 +131,16 @@ function listServices(topic: string | undefined, role: 'reads' | 'sendsTo', cont
 /** A release of the service that produces the input may have changed the records, so the text mentions it too. */
 export function describeSenders(
   topic: string | undefined,
-  reader: Service,
+  { service: reader, sinceUnixMs }: LossSymptom,
   context: WordingContext,
 ): { readonly releases: string[]; readonly timeline: ReturnType<typeof listDeployments> } {
   const { facts } = context;
   const producers = listServices(topic, 'sendsTo', context).filter((producer) => producer !== reader);
-  const releases = producers.flatMap(({ name }) =>
-    listRecentRollouts(name, facts)
-      .slice(0, 1)
-      .map(
-        (rollout) =>
-          `${name}, which sends that input, began to roll out ${nameRollout(rollout)} ${formatSeconds(rollout.agoMs)} ago.`,
-      ),
-  );
+  const releases = producers.flatMap((producer) => {
+    const release = findSuspectRelease(producer, { sinceUnixMs }, facts);
+    if (release === undefined) return [];
+    return `${producer.name}, which sends that input, began to roll out ${nameRollout(release)} ${formatSeconds(release.agoMs)} ago.`;
+  });
   const timeline = producers.flatMap((producer) => listDeployments(producer, facts));
   return { releases: releases.slice(0, 2), timeline: timeline.slice(0, 2) };
 }
@@ -149,7 +151,7 @@ export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
   const { topic, input, good: sent, lost } = leading.loss;
   const inputTopic = findTopicOfInput(input);
   const readers = listServices(topic, 'reads', context).map(({ name }) => name);
-  const { releases, timeline } = describeSenders(inputTopic, service, context);
+  const { releases, timeline } = describeSenders(inputTopic, leading, context);
   const time = formatSeconds(facts.nowUnixMs - leading.sinceUnixMs);
   const sentRecords = sent === 0 ? 'no record' : `only ${formatCount(sent, 'record')}`;
   const example = inputTopic === undefined ? 'request' : `record of ${inputTopic}`;
@@ -162,7 +164,7 @@ export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
       `Find out why ${service.name} skips its input: compare a recent ${example} with the fields and conditions that its code expects.`,
     ),
   };
-  const words = mentionRollout(ofStep, findRolloutAtOnset(service.name, service.expected, [leading], facts));
+  const words = mentionRelease(ofStep, service, { sinceUnixMs: leading.sinceUnixMs }, facts);
   const ofChain = joinSentences(
     others.length > 0 && `It has also stopped sending to ${formatNames(others.map(({ route }) => route))}.`,
     readers.length > 0 && `${formatNames(readers)} ${chooseVerb(readers.length, 'reads', 'read')} ${topic}.`,

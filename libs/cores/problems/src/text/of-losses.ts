@@ -2,7 +2,7 @@
 import type { CountedError } from '@muster/contracts';
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
 import { formatTargetSummary } from '@muster/report-texts';
-import { formatWork, NEARLY_ALL } from '@muster/reports';
+import { ALL_ROUTES, formatWork, NEARLY_ALL } from '@muster/reports';
 import { isAnyBlindTo } from '../input/observation.js';
 import { areMasked, findRefusals } from '../links/refusals.js';
 import {
@@ -13,13 +13,12 @@ import {
   type UnusedSymptom,
 } from '../symptoms/loss.js';
 import { filterByKind } from '../symptoms/symptom.js';
-import { findRolloutAtOnset } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { classifyRejection, findLeadingRejection, type RejectionFault } from '../verdict/of-work.js';
 import { formatChangesAtOnset } from './at-onset.js';
 import { formatCountedError } from './of-hidden.js';
 import { chooseWorkNoun, joinSentences } from './phrases.js';
-import { mentionRollout } from './rollouts.js';
+import { mentionRelease } from './rollouts.js';
 import { adviseOnHang, formatUnseenHang } from './runtimes.js';
 import type { Wording } from './words.js';
 
@@ -103,7 +102,12 @@ export const wordRejection: Wording<'rejected'> = (cause, context) => {
     ),
     advice: joinSentences(error && 'Start from the error in the details.', advice),
   };
-  return mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts));
+  return mentionRelease(
+    words,
+    service,
+    { work: { name: isStray ? ALL_ROUTES : leading.route, outcome: 'rejected' }, sinceUnixMs: leading.sinceUnixMs },
+    facts,
+  );
 };
 
 /** The title mentions no rollout, because it may name several services. */
@@ -126,7 +130,7 @@ export const wordAbsence: Wording<'absent'> = ({ service, symptoms, isUnknown: m
     ),
   };
   return {
-    ...mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts)),
+    ...mentionRelease(words, service, { sinceUnixMs }, facts),
     title: words.title,
   };
 };
@@ -157,5 +161,5 @@ export const wordUnused: Wording<'unused'> = ({ service, symptoms }, { facts }) 
       'Check the links or addresses that they use, and any proxy in between.',
     ),
   };
-  return mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts));
+  return mentionRelease(words, service, { sinceUnixMs: leading.sinceUnixMs }, facts);
 };

@@ -22,7 +22,8 @@ import { type Facts, convertToUnixMs, type Watched } from '../input/facts.js';
 import { readLastWords, readLossKind, wasRestarted } from '../input/prose.js';
 import type { CauseOf, MemberKind } from '../links/cause.js';
 import type { LimitSymptom } from '../symptoms/symptom.js';
-import { findFailedRollout, findSharedRollout, type Release } from '../topology/rollouts.js';
+import { isServing } from '../topology/members.js';
+import { findSuspectRelease } from '../topology/rollouts.js';
 import { COORDINATOR } from '../topology/topology.js';
 import { listConcernedMembers, listMembersNearLimit, listMissingMembers } from '../verdict/of-members.js';
 import { findLatestCrash } from '../verdict/of-targets.js';
@@ -35,7 +36,7 @@ import {
   quoteStored,
   type Verbs,
 } from './phrases.js';
-import { adviseOnRelease, formatOnRelease, formatRollbackTarget, mentionRollout } from './rollouts.js';
+import { adviseOnRelease, formatOnRelease, mentionRelease } from './rollouts.js';
 import { findAdviceFor } from './runtimes.js';
 import { adviseOnFunction, findDominantFunction, formatHotFunction } from './strain.js';
 import type { Wording, Words } from './words.js';
@@ -209,7 +210,11 @@ export const wordCrashes: Wording<'crash'> = ({ service, symptoms }, { facts }) 
   const nodeIds = crashes.map(({ nodeId }) => nodeId).sort();
   const crashCount = sumBy(crashes, ({ count }) => count);
   const spanMs = Math.max(...crashes.map(({ firstAgoMs }) => firstAgoMs));
-  const rollout = findFailedRollout(latest, service, facts);
+  const tags = { ...latest.tags, ...(latest.version !== undefined && { version: latest.version }) };
+  const trouble = { members: [{ nodeId: latest.nodeId, tags }], peers: service.expected.filter(isServing) };
+  // A process that crashes after its start may have a leak.
+  const onset = latest.isAtStart && { isFromStart: true, sinceUnixMs: facts.nowUnixMs - spanMs };
+  const rollout = findSuspectRelease(service, { ...trouble, ...onset }, facts);
   const member = latest.isAtStart ? undefined : service.all.find(({ nodeId }) => nodeId === latest.nodeId);
   const pod = wordPod(member, facts);
   const verb = latest.isAtStart
@@ -225,16 +230,11 @@ export const wordCrashes: Wording<'crash'> = ({ service, symptoms }, { facts }) 
       crashCount !== 1 && `${formatCount(crashCount, 'crash', 'crashes')} in ${formatSeconds(spanMs)}.`,
       pod.reason,
     ),
-    advice: adviseOnCrash(service.name, rollout),
+    advice: rollout?.isWorse
+      ? `${adviseOnRelease(service.name, rollout)} Fix the error in the details.`
+      : `Fix the error in the details, or undo the last change to ${service.name} or its settings.`,
   };
 };
-
-function adviseOnCrash(service: string, rollout: Release | undefined): string {
-  if (rollout === undefined)
-    return `Fix the error in the details, or undo the last change to ${service} or its settings.`;
-  const target = formatRollbackTarget(rollout);
-  return target ? `Roll ${service} ${target}, or fix the error in the details.` : adviseOnRelease(service, rollout);
-}
 
 export const wordLimit: Wording<'limit'> = (cause, { facts }) => {
   const { limit, member } = cause.symptoms[0] as LimitSymptom;
@@ -249,7 +249,7 @@ export const wordLimit: Wording<'limit'> = (cause, { facts }) => {
       ? `Restart ${member.nodeId} before it crashes. Then check for a memory leak, or raise ${findAdviceFor(members, facts).memoryLimit}.`
       : 'Check for sockets or files that are never closed, or raise its limit of open files (ulimit -n).',
   };
-  return mentionRollout(words, findSharedRollout(cause.service.name, members, facts));
+  return mentionRelease(words, cause.service, { members }, facts);
 };
 
 function formatLastMissing(member: Watched | undefined, facts: Facts): string {

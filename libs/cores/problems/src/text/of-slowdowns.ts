@@ -1,7 +1,7 @@
 /** Words a slowdown, according to the source that the verdict has found for it. */
 import { asSentence, formatCount, formatMs, formatNames } from '@muster/explain';
 import { findDatabaseAdvice, chooseCallNouns, formatCallsBetween } from '@muster/report-texts';
-import { type Rollout, sumBy } from '@muster/reports';
+import { sumBy } from '@muster/reports';
 import { type Facts, extractKeyName, listServiceNames } from '../input/facts.js';
 import { divideOrZero, type Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';
@@ -17,6 +17,7 @@ import {
   listSlowParties,
 } from '../verdict/of-slowdowns.js';
 import { nameRollout, nameTrait } from '../verdict/suspects.js';
+import type { SuspectRelease } from '../topology/rollouts.js';
 import { wordBacklog } from './of-consumers.js';
 import { formatRoutes } from './of-work.js';
 import {
@@ -109,7 +110,7 @@ function wordOperationOfWait({ slow }: Breakdown, wait: Wait, facts: Facts): Det
   return wordSlowOperation(wait.target, computeDelayLimitMs(wait), routes, facts);
 }
 
-function wordSlowVersion(breakdown: Breakdown, rollout: Rollout, facts: Facts): Words {
+function wordSlowVersion(breakdown: Breakdown, rollout: SuspectRelease, facts: Facts): Words {
   const { name } = breakdown.service;
   return {
     title: `${name} is slower on ${nameRollout(rollout)} than on ${rollout.previous}`,

@@ -9,7 +9,6 @@ import {
   findKnownError,
   formatCallsBetween,
   formatPodSentence,
-  findRollbackVersion,
   formatTargetSummary,
 } from '@muster/report-texts';
 import {
@@ -19,7 +18,6 @@ import {
   DRASTIC,
   formatWork,
   HANDFUL,
-  isOfRollout,
   stripPort,
   formatAddressName,
   listReplacedAddresses,
@@ -39,7 +37,7 @@ import { findResolvedName } from '../links/by-step.js';
 import type { DependencyCause } from '../links/cause.js';
 import type { Refusals } from '../links/refusals.js';
 import { countAnswered, isOnlyWaiting } from '../links/waits.js';
-import { listRecentRollouts } from '../topology/rollouts.js';
+import { findSuspectRelease } from '../topology/rollouts.js';
 import { isObserved, type Service } from '../topology/topology.js';
 import { findOutbound } from '../topology/upstreams.js';
 import { findLatestCrash, listFailingCallers } from '../verdict/of-targets.js';
@@ -48,7 +46,7 @@ import { formatServerIdentity } from './addresses.js';
 import { formatCountedError } from './of-hidden.js';
 import { type Detail, NO_DETAIL, wordOverload, wordSlowOperation, wordStall } from './operations.js';
 import { chooseVerb, formatSharedTrait, joinSentences, quoteStored, wordSighting } from './phrases.js';
-import { formatRollbackTarget } from './rollouts.js';
+import { adviseOnRelease } from './rollouts.js';
 import { adviseOnHang, findAdviceFor, formatUnseenHang, UNSEEN_WAIT } from './runtimes.js';
 import type { Wording, Words } from './words.js';
 
@@ -208,15 +206,14 @@ export const wordDropped: Wording<'dropped'> = ({ address, crashes }) => {
 export const wordServer: Wording<'dependency' | 'dropped'> = (cause, context) =>
   cause.kind === 'dropped' ? wordDropped(cause, context) : wordDependency(cause, context);
 
-export const wordWrongAddress: Wording<'address'> = ({ service: { name }, added, server }, context) => {
+export const wordWrongAddress: Wording<'address'> = ({ service, added, server }, context) => {
+  const { name } = service;
   const formerNames = listReplacedAddresses(added.address, added).map(formatAddressName);
   const ago = formatSeconds((context.facts.reports?.nowMs ?? 0) - added.now.startedMs);
   const formerly = formerNames.length === 0 ? 'did not call that address' : `called ${formatNames(formerNames)}`;
   const differences = [...formatVersions(added).map(capital), ...describeEnvironmentDifferences(added)].join('; ');
-  const previousVersion = findRollbackVersion(added);
-  const [rollout] = listRecentRollouts(name, context.facts).filter((recent) => isOfRollout(added.now, recent));
-  const target = previousVersion && (rollout ? formatRollbackTarget(rollout) : `back to ${previousVersion}`);
-  const rollback = target ? `, or roll ${target}` : '';
+  const sinceUnixMs = context.facts.nowUnixMs - ((context.facts.reports?.nowMs ?? 0) - added.now.startedMs);
+  const release = findSuspectRelease(service, { members: [added.now], sinceUnixMs, isFromStart: true }, context.facts);
   return {
     title: `${name} cannot reach ${formatAddressName(added.address)} since its restart`,
     reason: joinSentences(
@@ -224,7 +221,10 @@ export const wordWrongAddress: Wording<'address'> = ({ service: { name }, added,
       differences && `${differences}.`,
       wordServer(server, context).reason,
     ),
-    advice: `Check the setting that gives ${name} this address${rollback}. If the address is right, check the server there and the network to it.`,
+    advice: joinSentences(
+      adviseOnRelease(name, release),
+      `Check the setting that gives ${name} this address. If the address is right, check the server there and the network to it.`,
+    ),
   };
 };
 

@@ -17,7 +17,7 @@ import {
   formatTargetName,
   findCommonestFailure,
 } from '@muster/reports';
-import { findErrorPlace } from '../input/errors.js';
+import { hasWaited, findErrorPlace } from '../input/errors.js';
 import { type Facts, getFreshReport } from '../input/facts.js';
 import { FAILING_OR_SLOW_CALL, lookFor, type Sign } from '../input/observation.js';
 import type { Blame, CauseOf } from '../links/cause.js';
@@ -25,8 +25,8 @@ import { groupByRoute } from '../links/own-work.js';
 import { classifyClientFault } from '../symptoms/of-calls.js';
 import { countRouteRequests, countRouteFailures } from '../symptoms/of-work.js';
 import { ANY_ROUTE, type WorkSymptom } from '../symptoms/loss.js';
-import { listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
-import { findRolloutBeforeLoss, findSharedRollout, findSuspectedRollout } from '../topology/rollouts.js';
+import { listMembersWithSymptoms, filterByKind, findOnset } from '../symptoms/symptom.js';
+import { findSuspectRelease } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { isBlamedRoute, listFailingClients } from '../verdict/of-work.js';
 import { formatBusiestCode, formatCommonestOperation, formatConnectionHolder, wordStall } from './operations.js';
@@ -40,7 +40,7 @@ import {
   listNodeIds,
   wordSighting,
 } from './phrases.js';
-import { adviseOnRelease, formatOnRelease, mentionRollout } from './rollouts.js';
+import { adviseOnRelease, formatOnRelease, mentionRelease, addRelease } from './rollouts.js';
 import { adviseOnHang, findAdviceFor } from './runtimes.js';
 import { formatHotFunction } from './strain.js';
 import type { Wording } from './words.js';
@@ -253,11 +253,17 @@ export const wordWork: Wording<'work'> = (cause, context) => {
   const members = listMembersWithSymptoms(routes.flat());
   const failure = findRouteFailure(worstRoute);
   // A failure whose class names an exhausted resource may come long after the release that leaks it.
-  const datedRoutes = blame === 'class' && failure?.class !== 'schema' ? [] : worstRoute;
-  const gradual = findGradualLoss(worstRoute);
-  const rollout = gradual
-    ? findRolloutBeforeLoss(service, gradual, context.facts)
-    : findSuspectedRollout(service.name, members, datedRoutes, context.facts);
+  const mayLeak = blame === 'class' && failure?.class !== 'schema';
+  const work = {
+    name: worstRoute[0]?.route ?? ANY_ROUTE,
+    outcome: 'failed',
+    isCountedLate: failure && hasWaited(failure),
+  } as const;
+  const trouble = {
+    members: findGradualLoss(worstRoute) ? service.expected : members,
+    ...(!mayLeak && { work, sinceUnixMs: findOnset(worstRoute) }),
+  };
+  const rollout = findSuspectRelease(service, trouble, context.facts);
   const hasNothingToPointTo = blame === 'unknown' && rollout === undefined && !hasError(failure) && !failure?.via;
   const unseen = wordSighting(lookFor(LEAD, members, context.facts), {
     seen: 'saw no error, and cannot tie these failures to the calls that are failing or slow',
@@ -273,7 +279,7 @@ export const wordWork: Wording<'work'> = (cause, context) => {
     ),
     advice: ADVICE_BY_BLAME[blame](service, failure, listNodeIds(members), context),
   };
-  return mentionRollout(words, rollout);
+  return addRelease(words, service, rollout);
 };
 
 export const wordVersion: Wording<'version'> = (cause, context) => {
@@ -336,5 +342,5 @@ export const wordClient: Wording<'client'> = (cause, context) => {
     ),
     advice: ADVICE_BY_CLASS[fault]?.(service.name) ?? '',
   };
-  return mentionRollout(words, findSharedRollout(service.name, members, context.facts));
+  return mentionRelease(words, service, { members }, context.facts);
 };

@@ -1,39 +1,56 @@
-/** Mentions rollouts, and advises a rollback only towards a release that was better. */
+/** Names a suspect release, and advises a rollback only if that release is known to be worse. */
 import { formatSeconds } from '@muster/explain';
-import type { Rollout } from '@muster/reports';
-import type { Release } from '../topology/rollouts.js';
+import type { Rollout, Target } from '@muster/reports';
+import type { Facts } from '../input/facts.js';
+import { findOnset, type Symptom } from '../symptoms/symptom.js';
+import { findSuspectRelease, type SuspectRelease, type Trouble } from '../topology/rollouts.js';
+import type { Service } from '../topology/topology.js';
 import { nameRollout } from '../verdict/suspects.js';
-import type { Words } from './words.js';
+import { joinSentences } from './phrases.js';
+import type { WordingContext, Words } from './words.js';
 
 /** Returns a phrase for the end of a title, such as `on the new version 2.4.1`. */
-export const formatOnRelease = (rollout: Release): string =>
+export const formatOnRelease = (rollout: Rollout): string =>
   rollout.isRollback ? `since the rollback to ${nameRollout(rollout)}` : `on the new ${nameRollout(rollout)}`;
 
-export const formatRolloutAge = ({ isRollback, agoMs }: Rollout): string =>
-  `${isRollback ? 'The rollback' : 'Its rollout'} began ${formatSeconds(agoMs)} ago.`;
-
-/** Returns a phrase such as `back to 2.4.0`, or undefined if no earlier release is known to be better. */
-export function formatRollbackTarget({ isRollback, rollbackTarget, previous }: Release): string | undefined {
-  if (isRollback || rollbackTarget === null) return undefined;
-  return rollbackTarget === previous ? `back to ${previous}` : `back to ${rollbackTarget} (${previous} had faults too)`;
+export function formatRolloutAge({ isRollback, isWorse, agoMs, version }: SuspectRelease): string {
+  const doubt = isWorse ? '' : `, but Muster cannot tell whether ${version} is at fault`;
+  return `${isRollback ? 'The rollback' : 'Its rollout'} began ${formatSeconds(agoMs)} ago${doubt}.`;
 }
 
-/** Says what to do about a release that is blamed. */
-export function adviseOnRelease(service: string, rollout: Release): string {
-  const { version, previous, isRollback } = rollout;
+/** Says what to do about a release that is worse. Of any other it says nothing. */
+export function adviseOnRelease(service: string, release: SuspectRelease | undefined): string {
+  if (!release?.isWorse) return '';
+  const { version, previous, isRollback, rollbackTarget } = release;
   if (isRollback)
     return `${version} may not fit what ${previous} left behind. Check the migrations, data and settings that ${previous} changed.`;
-  const target = formatRollbackTarget(rollout);
-  return target ? `Roll ${service} ${target}.` : `Fix ${version}: no earlier release is known to be better.`;
+  if (rollbackTarget === null) return `Fix ${version}: no earlier release is known to be better.`;
+  return `Roll ${service} back to ${rollbackTarget}${rollbackTarget === previous ? '' : ` (${previous} had faults too)`}.`;
 }
 
-/** Adds a rollout with which the trouble may have come to the text. The text does not blame the rollout. */
-export function mentionRollout(words: Words, rollout: Rollout | undefined): Words {
-  if (rollout === undefined) return words;
-  const target = formatRollbackTarget(rollout);
-  return {
-    title: `${words.title} ${formatOnRelease(rollout)}`,
-    reason: `${words.reason} ${formatRolloutAge(rollout)}`,
-    advice: target ? `If this started with ${rollout.version}, roll ${target}. ${words.advice}` : words.advice,
+export const addRelease = (words: Words, service: Service, release: SuspectRelease | undefined): Words =>
+  release === undefined
+    ? words
+    : {
+        title: `${words.title} ${formatOnRelease(release)}`,
+        reason: joinSentences(words.reason, formatRolloutAge(release)),
+        advice: joinSentences(adviseOnRelease(service.name, release), words.advice),
+      };
+
+/** Adds the recent release of the service to the text, unless the comparison clears it of this trouble. */
+export const mentionRelease = (words: Words, service: Service, trouble: Trouble, facts: Facts): Words =>
+  addRelease(words, service, findSuspectRelease(service, trouble, facts));
+
+/** Names the release of a service whose trouble only its callers see. The title stays, because it names them too. */
+export const withCalleeRelease =
+  <Cause extends { readonly target: Target; readonly symptoms: readonly Symptom[] }>(
+    word: (cause: Cause, context: WordingContext) => Words,
+  ) =>
+  (cause: Cause, context: WordingContext): Words => {
+    const service = context.topology.findServiceByKey(cause.target.key);
+    const words = word(cause, context);
+    const release = service && findSuspectRelease(service, { sinceUnixMs: findOnset(cause.symptoms) }, context.facts);
+    if (service === undefined || release === undefined) return words;
+    const runs = `${service.name} runs ${nameRollout(release)}.`;
+    return { ...words, reason: joinSentences(words.reason, runs, formatRolloutAge(release)) };
   };
-}

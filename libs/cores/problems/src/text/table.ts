@@ -20,6 +20,7 @@ import { wordSlowdown } from './of-slowdowns.js';
 import * as steps from './of-steps.js';
 import * as targets from './of-targets.js';
 import * as work from './of-work.js';
+import { withCalleeRelease } from './rollouts.js';
 import type { Wording, WordingContext, Words } from './words.js';
 
 const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
@@ -32,11 +33,11 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   address: targets.wordWrongAddress,
   unanswered: targets.wordUnanswered,
   restart: targets.wordRestart,
-  messages: targets.wordMessages,
-  callers: targets.wordCallers,
-  'error-answers': targets.wordErrorAnswers,
-  unreached: targets.wordUnreached,
-  connection: targets.wordConnection,
+  messages: withCalleeRelease(targets.wordMessages),
+  callers: withCalleeRelease(targets.wordCallers),
+  'error-answers': withCalleeRelease(targets.wordErrorAnswers),
+  unreached: withCalleeRelease(targets.wordUnreached),
+  connection: withCalleeRelease(targets.wordConnection),
   cycle: targets.wordCycle,
   'thread-pool': wordThreadPool,
   caller: wordCaller,

@@ -1,25 +1,44 @@
 /**
- * Decides which rollout has started a member. A service has several rollouts if its workloads are released separately.
+ * Compares a release with the one before it. Every rule and sentence that blames or names a release asks here.
+ * A service has several rollouts if its workloads are released separately.
  */
-import type { RouteReport } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
 import {
   AT_ONSET,
-  type Crashes,
+  type Comparison,
+  identifyTrack,
   isOfRollout,
-  PERIOD,
+  isTarget,
   RECENT_DEPLOYMENT_MS,
   type ReportsView,
-  type Loss,
   type Rollout,
-  identifyTrack,
   SINCE_START_MS,
-  WINDOW_MS,
+  type Work,
 } from '@muster/reports';
-import { identifyBug } from '../input/errors.js';
-import { type Facts, findEarliest, type Watched } from '../input/facts.js';
-import { isServing, type Trait, TRAITS } from './members.js';
+import type { Facts, Watched } from '../input/facts.js';
+import { isServing, TRAITS } from './members.js';
 import type { Service } from './topology.js';
+
+type Process = Pick<Watched, 'nodeId' | 'tags'>;
+
+/** Describes what goes badly in a service. The more a rule knows of it, the more the comparison can decide. */
+export interface Trouble {
+  /** Default: all members. */
+  readonly members?: readonly Process[];
+  /** It is absent if the records of releases do not count this kind of trouble. */
+  readonly work?: Work;
+  /** It is absent if the trouble builds up over time, as a leak does. */
+  readonly sinceUnixMs?: number | undefined;
+  /** True if the processes themselves show that they had it from their start, and their predecessors did not. */
+  readonly isFromStart?: boolean;
+  /** These members do the same work well at present. */
+  readonly peers?: readonly Process[];
+}
+
+/** A release that is not known to be worse is only named, and nobody is told to roll it back. */
+export interface SuspectRelease extends Rollout {
+  readonly isWorse: boolean;
+}
 
 /** Returns the rollouts of a service, with the newest rollout first. */
 export function listRollouts(service: string, reports: ReportsView | undefined): Rollout[] {
@@ -31,112 +50,76 @@ export const listRecentRollouts = (service: string, { reports }: Facts): Rollout
   listRollouts(service, reports).filter(({ agoMs }) => agoMs < RECENT_DEPLOYMENT_MS);
 
 /** Returns the newest of the recent rollouts that all the given members belong to. */
-export const findSharedRollout = (service: string, members: readonly Watched[], facts: Facts): Rollout | undefined =>
+export const findSharedRollout = (service: string, members: readonly Process[], facts: Facts): Rollout | undefined =>
   listRecentRollouts(service, facts).find((rollout) => members.every((member) => isOfRollout(member, rollout)));
 
-/**
- * Returns the recent rollout of these members if it could explain their trouble. It does not explain routes that had
- * the same error on the previous release, nor routes that worked for minutes on the new release before they failed.
- * Pass no routes for trouble that builds up over time, such as a leak.
- */
-export function findSuspectedRollout(
-  service: string,
-  members: readonly Watched[],
-  routes: readonly Pick<RouteReport, 'route' | 'failures'>[],
-  facts: Facts,
-): Rollout | undefined {
-  const rollout = findSharedRollout(service, members, facts);
-  const records = rollout && facts.reports?.findReleaseRecords(service, rollout);
-  if (rollout === undefined || records === undefined) return rollout;
-  const isUnrelated = ({ route, failures }: (typeof routes)[number]): boolean => {
-    const listSameError = (record: typeof records.own): ReturnType<typeof record.listFailures> =>
-      record.listFailures(route).filter((recorded) => identifyBug(recorded.failures) === identifyBug(failures));
-    if (listSameError(records.previous).some(({ isFrequent }) => isFrequent)) return true;
-    const [first] = listSameError(records.own).sort((a, b) => a.firstAtMs - b.firstAtMs);
-    const workedMs = (first?.firstAtMs ?? 0) - (records.own.findFirstSuccessMs(route) ?? Infinity);
-    // A rollback returns to code that is known, so any time in which the route has worked again clears it.
-    return workedMs > (rollout.isRollback ? WINDOW_MS : SINCE_START_MS);
-  };
-  return routes.length > 0 && routes.every(isUnrelated) ? undefined : rollout;
-}
-
-/**
- * Returns the recent rollout of these members if the symptoms began while it was under way, or just after its last
- * member started. Trouble that begins later has come with something else.
- */
-export function findRolloutAtOnset(
-  service: string,
-  members: readonly Watched[],
-  symptoms: readonly { readonly sinceUnixMs: number }[],
-  facts: Facts,
-): Rollout | undefined {
-  const rollout = findSharedRollout(service, members, facts);
+/** Returns the recent release of the troubled members, unless the comparison clears it. */
+export function findSuspectRelease(service: Service, trouble: Trouble, facts: Facts): SuspectRelease | undefined {
+  const { members = service.expected, isFromStart } = trouble;
+  const seen = findSharedRollout(service.name, members, facts);
+  const rollout = seen ?? (isFromStart ? inferRollout(service, trouble, facts) : undefined);
   if (rollout === undefined) return undefined;
-  const youngestMs = members.reduce(
-    (leastMs, { nodeId }) => Math.min(leastMs, facts.reports?.measureAgeMs(nodeId) ?? Infinity),
-    rollout.agoMs,
-  );
-  const troubleMs = facts.nowUnixMs - findEarliest(symptoms.map(({ sinceUnixMs }) => sinceUnixMs));
-  return youngestMs - troubleMs <= SINCE_START_MS ? rollout : undefined;
+  const comparison = compareReleases(service, rollout, trouble, facts);
+  return comparison === 'not-worse' ? undefined : { ...rollout, isWorse: comparison === 'worse' };
 }
 
-/** Returns the rollout at the onset of a loss, unless that loss was there before. Its onset is an estimate. */
-export function findRolloutBeforeLoss(
-  { name, expected }: Service,
-  { sinceMs }: Loss,
-  facts: Facts,
-): Rollout | undefined {
-  const rollout = findRolloutAtOnset(name, expected, [{ sinceUnixMs: facts.nowUnixMs - sinceMs }], facts);
-  return sinceMs - (rollout?.agoMs ?? 0) <= PERIOD.ms + AT_ONSET.afterMs ? rollout : undefined;
+/** Peers that run side by side decide first, then the counts of the work, and then the time at which the trouble began. */
+export function compareReleases(service: Service, rollout: Rollout, trouble: Trouble, facts: Facts): Comparison {
+  const { members = service.expected, work, peers = [] } = trouble;
+  if (rollout.isSideBySide && work?.outcome === 'failed' && !isTarget(work.name)) return 'worse';
+  if (peers.some((peer) => isOfRollout(peer, rollout))) return 'not-worse';
+  const hasOlderPeer = peers.some(({ tags }) => rollout.track === undefined || identifyTrack(tags) === rollout.track);
+  if (hasOlderPeer && members.length > 1) return 'worse';
+
+  const byCounts = (work && facts.reports?.compareWork(service.name, rollout, work)) ?? 'unknown';
+  // One troubled member among several of its release may have a fault of its own, such as a full disk.
+  const isAlone = members.length === 1 && service.expected.filter((other) => isOfRollout(other, rollout)).length > 1;
+  if (byCounts !== 'unknown') return byCounts === 'worse' && isAlone ? 'unknown' : byCounts;
+  return compareByOnset(rollout, members, trouble, facts);
 }
 
-/** Describes a release, the release that ran before it, and which of them came first. */
-export type Release = Pick<Rollout, 'version' | 'previous' | 'track' | 'isRollback' | 'rollbackTarget'>;
+function compareByOnset(rollout: Rollout, members: readonly Process[], trouble: Trouble, facts: Facts): Comparison {
+  const { sinceUnixMs, isFromStart } = trouble;
+  if (sinceUnixMs === undefined) return 'unknown';
+  const troubleMs = facts.nowUnixMs - sinceUnixMs;
+  const agesMs = members.map(({ nodeId }) => facts.reports?.measureAgeMs(nodeId) ?? Infinity);
+  const isLate = Math.min(rollout.agoMs, ...agesMs) - troubleMs > SINCE_START_MS;
+  if (isLate || troubleMs - rollout.agoMs > AT_ONSET.afterMs) return 'not-worse';
+  return isFromStart && troubleMs <= rollout.agoMs ? 'worse' : 'unknown';
+}
 
 /**
- * Returns the version or release of a crashed process if no serving member runs that version or release. The known
- * rollouts alone cannot answer this, because a process that crashes at its start may never send a heartbeat.
+ * A process that crashes at its start may never send a heartbeat, so its rollout is inferred from the members. It is a
+ * rollback if it undoes the latest rollout that was seen.
  */
-export function findFailedRollout(
-  { version, tags = {} }: Crashes,
-  service: Service,
-  facts: Facts,
-): Release | undefined {
+function inferRollout(service: Service, trouble: Trouble, { reports, nowUnixMs }: Facts): Rollout | undefined {
+  const { tags = {} } = trouble.members?.[0] ?? {};
+  const agoMs = nowUnixMs - (trouble.sinceUnixMs ?? nowUnixMs);
   const track = identifyTrack(tags);
   const isOfTrack = (member: Watched): boolean => identifyTrack(member.tags) === track;
-  const newVersion = findChange(version, 'version', service, () => true);
-  const newRelease = findChange(releaseIn(tags), 'release', service, isOfTrack);
-  const change = newVersion ?? (newRelease && { ...newRelease, track });
-  return change && completeChange(change, service.name, facts);
-}
-
-/**
- * Adds what is known about the order of releases to a change of release. A change that no heartbeat has shown is a
- * rollback if it undoes the latest rollout.
- */
-function completeChange(
-  change: Pick<Rollout, 'version' | 'previous' | 'track'>,
-  service: string,
-  { reports }: Facts,
-): Release | undefined {
-  const latest = listRollouts(service, reports).find(({ track }) => track === change.track);
-  if (latest?.version === change.version) return latest.agoMs < RECENT_DEPLOYMENT_MS ? latest : undefined;
-  const returnsToEarlier = latest?.version === change.previous && latest.previous === change.version;
-  const isRollback = returnsToEarlier && !latest.isRollback;
-  return { ...change, isRollback, rollbackTarget: isRollback ? null : change.previous };
-}
-
-/** Returns the crashed version and the previous version, unless a comparable member also runs the crashed version. */
-function findChange(
-  crashed: string | undefined,
-  trait: Trait,
-  service: Service,
-  isComparable: (member: Watched) => boolean,
-): { version: string; previous: string } | undefined {
-  const running = service.expected.filter(isServing).filter(isComparable).map(TRAITS[trait]);
-  // If no member serves, the previous version is that of the member that ended last.
-  const latestFirst = service.all.filter(isComparable).sort((a, b) => b.changedAtUnixMs - a.changedAtUnixMs);
-  const previous = running[0] ?? latestFirst.map(TRAITS[trait]).find((value) => value !== crashed);
-  if (crashed === undefined || previous === undefined) return undefined;
-  return running.includes(crashed) ? undefined : { version: crashed, previous };
+  // If no member serves, the previous release is that of the member that ended last.
+  const members = [
+    ...service.expected.filter(isServing),
+    ...service.all.toSorted((a, b) => b.changedAtUnixMs - a.changedAtUnixMs),
+  ];
+  const changes = [
+    { version: tags['version'], others: members.map(TRAITS.version) },
+    { version: releaseIn(tags), others: members.filter(isOfTrack).map(TRAITS.release), track },
+  ];
+  for (const { version, others, ...scope } of changes) {
+    const previous = others.find((other) => other !== version);
+    const latest = listRollouts(service.name, reports).find((rollout) => rollout.track === scope.track);
+    if (version === undefined || previous === undefined || latest?.version === version) continue;
+    const isRollback = latest?.version === previous && latest.previous === version && !latest.isRollback;
+    return {
+      version,
+      previous,
+      ...scope,
+      isRollback,
+      rollbackTarget: isRollback ? null : previous,
+      agoMs,
+      blame: null,
+    };
+  }
+  return undefined;
 }

@@ -1,18 +1,19 @@
 /** Judges a slowdown: decides who is blamed for the added time. */
-import { type Rollout, listCallingServices } from '@muster/reports';
+import { listCallingServices } from '@muster/reports';
 import { extractKeyName, listServiceNames } from '../input/facts.js';
 import type { Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';
 import type { SlowCause } from '../links/cause.js';
 import type { WorkSymptom } from '../symptoms/loss.js';
 import { filterByKind, type Symptom } from '../symptoms/symptom.js';
+import type { SuspectRelease } from '../topology/rollouts.js';
 import { blameConnection, blameNobody, blamePlace, blameServer, blameService, blameVersion } from './suspects.js';
 import type { Culprit, Judge, JudgingContext, Suspect } from './verdict.js';
 
 /** Says where a slowdown comes from. */
 export type SlowSource =
   | { readonly kind: 'host' | 'lag' | 'service' }
-  | { readonly kind: 'version'; readonly rollout: Rollout }
+  | { readonly kind: 'version'; readonly rollout: SuspectRelease }
   | { readonly kind: 'target' | 'connection'; readonly wait: Wait };
 
 export function findSlowSource({ key, isOnlyLag, rollout, breakdown: { fault, wait } }: SlowCause): SlowSource {

@@ -135,18 +135,17 @@ export class Baselines {
   constructor(private readonly refuse: Refuse = () => undefined) {}
 
   /**
-   * Takes a heartbeat. `knownMs` is the time since this coordinator received the first heartbeat of the same process.
+   * Returns what the histograms of a heartbeat have added. This coordinator has known its process for `knownMs`.
    */
-  take(beat: Beat, knownMs: number, nowMs: number): void {
+  take(beat: Beat, knownMs: number, nowMs: number): Increment[] {
     if (nowMs - this.sweptAtMs >= SWEEP_EVERY_MS) this.sweep(nowMs);
     const source = this.findOrAddProcess(beat, knownMs, nowMs);
-    if (source === undefined) return;
+    if (source === undefined) return [];
     source.lastSeenMs = nowMs;
     source.baselines.ranAtMs = nowMs;
     takeUsage(source, beat, nowMs);
-    for (const histogram of beat.results?.durations ?? []) {
-      const increment = this.takeHistogram(source, histogram, nowMs);
-      if (increment === undefined) continue;
+    const increments = (beat.results?.durations ?? []).flatMap((next) => this.takeHistogram(source, next, nowMs) ?? []);
+    for (const increment of increments) {
       if (!increment.isTarget) source.timedWork?.add(increment.totals);
       for (const listener of this.listeners) listener(increment, beat);
     }
@@ -154,6 +153,7 @@ export class Baselines {
     takeIntervals(source, beat, nowMs);
     source.baselines.reviewHosts(nowMs);
     source.baselines.review(nowMs, beat.intervalMs);
+    return increments;
   }
 
   /** Takes the scheduled jobs of a heartbeat that `take` has had. A blocked process only repeats its old reports. */

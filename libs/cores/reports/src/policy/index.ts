@@ -235,6 +235,11 @@ export const GAIN_MAX = Math.log(2.5);
  * chance of a mistake. The constant is the logarithm of that ratio.
  */
 export const EVIDENCE_MIN = Math.log(1 / 20_000);
+/**
+ * Work does badly from the start of a release if it does so within this time of its first piece. That covers two turns
+ * of its histogram. A fault that comes any later may be unrelated.
+ */
+export const OPENING_MS = 8000;
 
 // The following numbers decide when a problem opens, is sent again, and closes.
 

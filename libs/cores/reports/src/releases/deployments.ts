@@ -2,13 +2,14 @@
  * This file recognizes the deployments of one service from its heartbeats. A deployment is a new version, a new release
  * of the same version, or a series of orderly restarts.
  */
-import type { Beat, Results } from '@muster/contracts';
+import type { Beat } from '@muster/contracts';
 import type { Refuse } from '@muster/explain';
 import { releaseIn } from '@muster/membership';
 import { HEARD_WITHIN_MS, SINCE_START_MS } from '../policy/index.js';
 import { RecentChanges } from './recent-changes.js';
 import { identifyTrack } from './releases.js';
-import { type ReleaseRecords, type Rollout, Rollouts } from './rollouts.js';
+import type { Comparison, News, Work } from './release-record.js';
+import { type Rollout, Rollouts } from './rollouts.js';
 import { computeAgeMs, Starts } from './starts.js';
 
 export interface DeploymentsView {
@@ -35,17 +36,16 @@ export class Deployments {
 
   constructor(private readonly refuse: Refuse = () => undefined) {}
 
-  /** Takes a heartbeat. `previousResults` are the results in the previous heartbeat of the same process. */
-  take(beat: Beat, previousResults: Results | undefined, isFirstBeat: boolean, nowMs: number): void {
+  take(beat: Beat, news: News, nowMs: number): void {
     if (beat.state !== 'running' || beat.hasIgnoredStop === true) this.leftAtMs = nowMs;
-    const isNewVersion = this.versions.take(beat, previousResults, isFirstBeat, nowMs);
+    const isNewVersion = this.versions.take(beat, news, nowMs);
     // The releases of workloads that no longer run are forgotten here. Otherwise a version that returns would be
     // compared with its own earlier release.
     if (isNewVersion) this.forgetEndedTracks(nowMs);
     const releases = this.findOrAddReleases(beat, nowMs);
-    releases?.take(beat, previousResults, isFirstBeat, nowMs);
+    releases?.take(beat, news, nowMs);
 
-    const hasJustStarted = isFirstBeat && computeAgeMs(beat) < HEARD_WITHIN_MS;
+    const hasJustStarted = news.isFirstBeat && computeAgeMs(beat) < HEARD_WITHIN_MS;
     if (!hasJustStarted || isNewVersion) return;
     const isStepOfRollout = this.versions.isRollingOut(beat, nowMs) || releases?.isRollingOut(beat, nowMs);
     if (!isStepOfRollout) this.noteRestart(nowMs);
@@ -64,8 +64,8 @@ export class Deployments {
     this.releasesByTrack.get(identifyTrack(tags))?.reject(tags);
   }
 
-  findRecords({ track }: Rollout): ReleaseRecords | undefined {
-    return (track === undefined ? this.versions : this.releasesByTrack.get(track))?.records;
+  compare({ track, version }: Rollout, work: Work): Comparison | undefined {
+    return (track === undefined ? this.versions : this.releasesByTrack.get(track))?.compare(version, work);
   }
 
   private findOrAddReleases({ service, tags }: Beat, nowMs: number): Rollouts | undefined {

@@ -9,6 +9,8 @@ export interface SeenVersion {
   /** This is the start of its first rollout, which gives the order in which the versions were released. */
   readonly firstStartedMs: number;
   lastSeenMs: number;
+  /** True if its latest heartbeat has announced a stop. */
+  hasLeft?: boolean;
   readonly record: ReleaseRecord;
   /** True if the version was withdrawn by a rollback, has had a crash loop, or has failed more than its predecessor. */
   isRejected: boolean;
@@ -31,12 +33,12 @@ export const isReleasedBefore = (version: SeenVersion, other: SeenVersion): bool
   (compareNumbers(version.version, other.version) || version.firstStartedMs - other.firstStartedMs) < 0;
 
 /**
- * Returns the version to which a rollback of `newest` should go, or null if none is known to be better. `others` holds
- * the other versions, with the one that ran last first. The latest healthy version is preferred to one that only
- * failed less than `newest`.
+ * Returns the version to which a rollback of `newest` should go, or null if none is known to be better. The healthy
+ * version that ran last is preferred to one that only failed less than `newest`.
  */
-export function chooseRollbackTarget(newest: SeenVersion, others: readonly SeenVersion[]): string | null {
-  const candidates = others.filter((other) => !other.isRejected && isReleasedBefore(other, newest));
+export function chooseRollbackTarget(newest: SeenVersion, all: readonly SeenVersion[]): string | null {
+  const candidates = all.filter((other) => !other.isRejected && isReleasedBefore(other, newest));
+  candidates.sort((a, b) => b.lastSeenMs - a.lastSeenMs);
   const target =
     candidates.find(({ record }) => record.failedShare < ORDINARY_SHARE) ??
     candidates.find(({ record }) => record.failedShare < newest.record.failedShare);

@@ -1,63 +1,125 @@
-/**
- * This file records how one version or release of a service has done. Rules use the record to tell whether a failure
- * came with a release, and whether an earlier release was better.
- */
-import type { Failures, Results, RouteReport } from '@muster/contracts';
-import { FAILURES_MIN, ORDINARY_SHARE } from '../policy/index.js';
+/** This file records how each kind of work has done on one release, and compares that with another release. */
+import type { Beat, Results } from '@muster/contracts';
+import { compareShares, computeTallyShare, type Tally } from '../learning/chance.js';
+import { addFading, computeKeptShare } from '../learning/fading-sum.js';
+import { WINDOW_MS } from '../ledger/window.js';
+import { CLEAR_SHARE, CONFIRMS_FROM, OPENING_MS, PERIOD } from '../policy/index.js';
+import { computeAgeMs } from './starts.js';
+import { ALL_ROUTES } from './version-test.js';
 
-/** Describes one error with which one route has failed on a release. */
-export interface RecordedFailure {
-  readonly route: string;
-  readonly failures: Failures;
-  readonly firstAtMs: number;
-  /** True if the error has at some time hit more requests of the route than everyday errors do. */
-  isFrequent: boolean;
+/** A release is `worse` only if the same work did well on the old release, and badly on this one from its start. */
+export type Comparison = 'worse' | 'not-worse' | 'unknown';
+
+export interface Work {
+  /** A route, handler or job, the URL of a call, or `ALL_ROUTES`. For `unhandled`, the URL of a message pattern. */
+  readonly name: string;
+  readonly outcome: 'failed' | 'rejected' | 'unhandled';
+  /** True for timeouts. They are counted a window after their start, so the first successes alone clear nothing. */
+  readonly isCountedLate?: boolean | undefined;
 }
 
-export type ReleaseRecordView = Pick<ReleaseRecord, 'findFirstSuccessMs' | 'listFailures'>;
+/** Says what a heartbeat adds to the previous heartbeat of the same process. */
+export interface News {
+  readonly previousResults: Results | undefined;
+  readonly isFirstBeat: boolean;
+  readonly increments: readonly Increment[];
+}
 
-const SUCCESSES_MAX = 400;
-const FAILURES_MAX = 64;
+interface Increment extends Record<'untimed' | 'failed' | 'redirected' | 'refused', number> {
+  readonly name: string;
+  readonly isTarget: boolean;
+  readonly totals: { readonly n: number };
+}
+
+type Counts = Record<'count' | 'failed' | 'rejected', number>;
+
+type Mark = Counts & { ageMs: number };
+
+interface History {
+  readonly firstAtMs: number;
+  lastAtMs: number;
+  readonly total: Counts;
+  readonly recent: Counts;
+  /** The totals at the end of the opening, and then each time that they had doubled. */
+  readonly marks: [Mark, ...Mark[]];
+}
+
+const HISTORIES_MAX = 400;
+const NO_RESULTS: Results = { count: 0, failed: 0 };
+
+const createCounts = (): Counts => ({ count: 0, failed: 0, rejected: 0 });
+const countRejected = ({ refused = 0, redirected = 0 }: Results): number => refused + redirected;
+const isClearlyAbove = (tally: Tally, other: Tally): boolean =>
+  computeTallyShare(tally) >= 1.5 * computeTallyShare(other) && compareShares(tally, other) >= CONFIRMS_FROM;
 
 export class ReleaseRecord {
-  private count = 0;
-  private failed = 0;
-  private readonly firstSuccessMs = new Map<string, number>();
-  private readonly failuresById = new Map<string, RecordedFailure>();
+  private readonly histories = new Map<string, History>();
+  /** The digests of the message patterns that it handles. It is empty if there are none, or it does not tell. */
+  subscriptions = '';
 
   /** This is the share of all requests to the release that have failed. */
   get failedShare(): number {
-    return this.failed / Math.max(1, this.count);
+    return computeTallyShare(this.histories.get(ALL_ROUTES)?.total ?? createCounts());
   }
 
-  /** Returns when a route, or the URL of a call, was first seen to work without any failure on this release. */
-  findFirstSuccessMs(name: string): number | undefined {
-    return this.firstSuccessMs.get(name);
+  take(beat: Beat, { previousResults: previous = NO_RESULTS, increments }: News, nowMs: number): void {
+    const { results = previous } = beat;
+    const add = (name: string, count: number, failed: number, rejected: number): void => {
+      const history = count > 0 && (this.histories.get(name) ?? this.begin(name, nowMs - beat.intervalMs));
+      if (history) addToHistory(history, { count, failed, rejected }, nowMs);
+    };
+    this.subscriptions = results.subscriptions ?? this.subscriptions;
+    const rejected = countRejected(results) - countRejected(previous);
+    add(ALL_ROUTES, results.count - previous.count, results.failed - previous.failed, rejected);
+    for (const { name, isTarget, totals, untimed, failed, redirected, refused } of increments)
+      if (!isTarget) add(name, totals.n + untimed, failed, redirected + refused);
+    // Messages have no histograms, so calls are counted from their windows, of which each heartbeat renews a part.
+    const part = Math.min(1, beat.intervalMs / Math.min(WINDOW_MS, computeAgeMs(beat)));
+    for (const { to, n, failures, overdue = 0 } of results.calls ?? [])
+      add(to, part * (n + overdue), part * ((failures?.failed ?? 0) + overdue), 0);
   }
 
-  listFailures(route: string): RecordedFailure[] {
-    return [...this.failuresById.values()].filter((recorded) => recorded.route === route);
+  /** The result is `unknown` if either release lacks a record of this work, or if chance explains the figures. */
+  compare(old: ReleaseRecord, { name, outcome, isCountedLate }: Work): Comparison {
+    const handles = ({ subscriptions }: ReleaseRecord): boolean => subscriptions.includes(name.replace(/^.*\//, ''));
+    if (outcome === 'unhandled') return this.subscriptions && handles(old) && !handles(this) ? 'worse' : 'unknown';
+    const [history, oldHistory] = [this.histories.get(name), old.histories.get(name)];
+    if (history === undefined) return 'unknown';
+    const read = (counts: Counts): Tally => ({ count: counts.count, failed: counts[outcome] });
+    const total = read(history.total);
+    const marks = history.marks.filter(({ ageMs }) => !isCountedLate || ageMs > OPENING_MS + WINDOW_MS);
+    const hasDoneWell = marks.map(read).some((mark) => {
+      const after = { count: total.count - mark.count, failed: total.failed - mark.failed };
+      return computeTallyShare(mark) <= CLEAR_SHARE * computeTallyShare(after) && isClearlyAbove(after, mark);
+    });
+    if (hasDoneWell) return 'not-worse';
+    if (oldHistory === undefined) return 'unknown';
+
+    const [oldTotal, oldEnd] = [read(oldHistory.total), read(oldHistory.recent)];
+    const measureRise = (tally: Tally): number => computeTallyShare(tally) - computeTallyShare(oldTotal);
+    if (isClearlyAbove(oldEnd, oldTotal) && measureRise(oldEnd) >= CLEAR_SHARE * measureRise(total)) return 'not-worse';
+    const didOldEndWell = measureRise(oldEnd) < CLEAR_SHARE * measureRise(total) && isClearlyAbove(total, oldEnd);
+    return didOldEndWell && isClearlyAbove(read(history.marks[0]), oldTotal) ? 'worse' : 'unknown';
   }
 
-  /** Takes the results in two consecutive heartbeats of one process that runs this release. */
-  take(results: Results, previous: Results, nowMs: number): void {
-    this.count += Math.max(0, results.count - previous.count);
-    this.failed += Math.max(0, results.failed - previous.failed);
-    for (const { of, ms, failed } of results.durations ?? []) {
-      const isFirstSuccess = ms > 0 && !failed && !this.firstSuccessMs.has(of);
-      if (isFirstSuccess && this.firstSuccessMs.size < SUCCESSES_MAX) this.firstSuccessMs.set(of, nowMs);
-    }
-    for (const report of results.routes ?? []) this.takeFailure(report, nowMs);
+  private begin(name: string, firstAtMs: number): History | undefined {
+    const [total, recent] = [createCounts(), createCounts()];
+    if (this.histories.size < HISTORIES_MAX)
+      this.histories.set(name, { firstAtMs, lastAtMs: firstAtMs, total, recent, marks: [{ ...total, ageMs: 0 }] });
+    return this.histories.get(name);
   }
+}
 
-  private takeFailure({ route, n, failures }: RouteReport, nowMs: number): void {
-    const id = [route, failures.class, failures.code, failures.at].join('\n');
-    const recorded = this.failuresById.get(id) ?? { route, failures, firstAtMs: nowMs, isFrequent: false };
-    recorded.isFrequent ||= failures.failed >= Math.max(FAILURES_MIN, ORDINARY_SHARE * n);
-    // The entry moves to the end of the map, so that the error that has been absent for longest is dropped first.
-    this.failuresById.delete(id);
-    this.failuresById.set(id, recorded);
-    const [oldestId = ''] = this.failuresById.keys();
-    if (this.failuresById.size > FAILURES_MAX) this.failuresById.delete(oldestId);
-  }
+function addToHistory(history: History, counts: Counts, nowMs: number): void {
+  const { total, recent, marks } = history;
+  // Rare work fades by its count and not by time, so that enough of it is left to compare.
+  const keptShare = Math.max(computeKeptShare(nowMs - history.lastAtMs, WINDOW_MS / 2), PERIOD.count / recent.count);
+  addFading(recent, counts, Math.min(1, keptShare));
+  addFading(total, counts);
+  history.lastAtMs = nowMs;
+  const last = marks.at(-1)!;
+  const isStillWell = marks.length > 1 && last.failed + last.rejected === total.failed + total.rejected;
+  const ageMs = nowMs - history.firstAtMs;
+  if (isStillWell || ageMs <= OPENING_MS) Object.assign(last, total).ageMs = ageMs;
+  else if (marks.length === 1 || total.count >= 2 * last.count) marks.push({ ...total, ageMs });
 }

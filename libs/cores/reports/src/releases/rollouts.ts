@@ -5,19 +5,18 @@
  */
 import type { Beat, Results } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
-import { compareShares, findChange, sumTallies } from '../learning/chance.js';
 import { LifeCycle } from '../learning/life-cycle.js';
 import {
   ACCEPTED_AFTER_MS,
-  CONFIRMS_FROM,
   HARM_ACCEPTED_AFTER_MS,
   HEARD_WITHIN_MS,
+  OPENING_MS,
   ORDINARY_SHARE,
   SINCE_START_MS,
   WARM_MS,
 } from '../policy/index.js';
 import { chooseRollbackTarget, isReleasedBefore, type SeenVersion } from './release-order.js';
-import { ReleaseRecord, type ReleaseRecordView } from './release-record.js';
+import { type Comparison, type News, ReleaseRecord, type Work } from './release-record.js';
 import { identifyTrack } from './releases.js';
 import { isInTotals } from '../ledger/routes.js';
 import { computeAgeMs } from './starts.js';
@@ -38,6 +37,8 @@ export interface Rollout {
   /** This earlier version is the one to roll back to. The field is null if no earlier version is known to be better. */
   readonly rollbackTarget: string | null;
   readonly blame: Blame | null;
+  /** True if the blame was proven while both versions ran, so that nothing else can have changed between them. */
+  readonly isSideBySide?: boolean;
   /**
    * This is the time at which the failures of the new version were accepted as usual, because they had lasted so long.
    * From then on, the version is no longer blamed.
@@ -48,9 +49,6 @@ export interface Rollout {
 /** True if the process runs the version or release that the rollout has introduced. */
 export const isOfRollout = ({ tags }: Pick<Beat, 'tags'>, { version, track }: Rollout): boolean =>
   track === undefined ? tags['version'] === version : releaseIn(tags) === version && identifyTrack(tags) === track;
-
-/** Holds the records of the version that a rollout has introduced, and of the version that it has replaced. */
-export type ReleaseRecords = Readonly<Record<'own' | 'previous', ReleaseRecordView>>;
 
 interface CurrentRollout {
   readonly newest: SeenVersion;
@@ -64,6 +62,7 @@ interface CurrentRollout {
    * compared with these intervals instead, and each interval is used only once.
    */
   readonly history: Counts[];
+  isSideBySide?: boolean;
   acceptedAtMs?: number;
 }
 
@@ -77,16 +76,11 @@ interface Interval {
 }
 
 const INTERVAL_MS = 2000;
-/**
- * A burst of one second can show in this many intervals, because the heartbeats of members arrive at different times.
- */
-const BURST_INTERVALS = 2;
 /** At most this many past intervals are kept, so that a future version can be compared with them. */
 const HISTORY_MAX = 90;
 const VERSIONS_MAX = 8;
 /** All heartbeats without failures share this empty map, so the map must never be changed. */
 const NO_FAILURES = new Map<string, number>();
-const NO_RESULTS: Results = { count: 0, failed: 0 };
 
 export class Rollouts {
   /** The versions are ordered by their start, with the newest version first. */
@@ -100,46 +94,51 @@ export class Rollouts {
     private readonly track?: string,
   ) {}
 
-  /**
-   * Takes a heartbeat, and returns true if its version is new. `previousResults` are the results in the previous
-   * heartbeat of the same process.
-   */
-  take(beat: Beat, previousResults: Results | undefined, isFirstBeat: boolean, nowMs: number): boolean {
+  /** Takes a heartbeat, and returns true if its version is new. */
+  take(beat: Beat, news: News, nowMs: number): boolean {
+    const { previousResults, isFirstBeat } = news;
     const version = this.readVersion(beat.tags);
-    const seen = this.versions.find((candidate) => candidate.version === version);
+    const seen = this.findVersion(version);
     const hasJustStarted = isFirstBeat && computeAgeMs(beat) < HEARD_WITHIN_MS;
     const isReturning = hasJustStarted && seen !== undefined && this.wasReplaced(seen);
     const mayAddVersion = isFirstBeat || this.versions.length === 0;
     const isNew = mayAddVersion && version !== undefined && (seen === undefined || isReturning);
     if (isNew) this.addVersion(createSeenVersion(version, nowMs - computeAgeMs(beat), seen, nowMs));
+    if (beat.mainLagMs === 0 && (hasJustStarted || !isFirstBeat))
+      this.findVersion(version)?.record.take(beat, news, nowMs);
     if (seen === undefined) return isNew;
     seen.lastSeenMs = nowMs;
-    if (beat.results !== undefined && !isFirstBeat && beat.mainLagMs === 0)
-      seen.record.take(beat.results, previousResults ?? NO_RESULTS, nowMs);
+    seen.hasLeft = beat.state !== 'running';
     if (nowMs - this.interval.fromMs >= INTERVAL_MS) this.closeInterval(nowMs);
     if (previousResults !== undefined) this.countRequests(beat, previousResults, nowMs);
     return isNew;
   }
 
-  get records(): ReleaseRecords | undefined {
-    return this.rollout === null
-      ? undefined
-      : { own: this.rollout.newest.record, previous: this.rollout.previous.record };
+  /** A fix of a release that was itself worse is compared with the release to which a rollback would go. */
+  compare(version: string, work: Work): Comparison {
+    if (version !== this.rollout?.newest.version) return 'unknown';
+    const { newest, previous } = this.rollout;
+    const target = this.findVersion(chooseRollbackTarget(newest, this.versions)) ?? previous;
+    const isFix = target !== previous && previous.record.compare(target.record, work) === 'worse';
+    const comparison = newest.record.compare((isFix ? target : previous).record, work);
+    // The trouble may have begun while the old version was not heard.
+    const isEndKnown = previous.hasLeft || newest.startedMs - previous.lastSeenMs <= OPENING_MS;
+    return comparison === 'worse' && !isEndKnown ? 'unknown' : comparison;
   }
 
   describeLatest(nowMs: number): Rollout | null {
     const { rollout, track } = this;
     if (rollout === null) return null;
     const { newest, previous, test, lifeCycle, acceptedAtMs } = rollout;
-    const others = this.versions.filter((seen) => seen !== newest).sort((a, b) => b.lastSeenMs - a.lastSeenMs);
     return {
       version: newest.version,
       previous: previous.version,
       ...(track !== undefined && { track }),
       agoMs: nowMs - newest.startedMs,
       isRollback: isReleasedBefore(newest, previous),
-      rollbackTarget: chooseRollbackTarget(newest, others),
+      rollbackTarget: chooseRollbackTarget(newest, this.versions),
       blame: lifeCycle.isOpen ? test.blame : null,
+      ...(rollout.isSideBySide && test.blame && { isSideBySide: true }),
       ...(acceptedAtMs !== undefined && { acceptedAtMs }),
     };
   }
@@ -155,12 +154,16 @@ export class Rollouts {
   }
 
   reject(tags: Beat['tags']): void {
-    const seen = this.versions.find(({ version }) => version === this.readVersion(tags));
+    const seen = this.findVersion(this.readVersion(tags));
     if (seen !== undefined) seen.isRejected = true;
   }
 
   hasEnded(nowMs: number): boolean {
     return this.versions.every(({ lastSeenMs }) => nowMs - lastSeenMs > HEARD_WITHIN_MS);
+  }
+
+  private findVersion(version: string | null | undefined): SeenVersion | undefined {
+    return this.versions.find((seen) => seen.version === version);
   }
 
   private wasReplaced(seen: SeenVersion): boolean {
@@ -177,14 +180,13 @@ export class Rollouts {
     if (this.rollout?.test.blame) this.rollout.newest.isRejected = true;
     for (const other of older) other.isRejected ||= isReleasedBefore(newest, other);
     this.interval = createInterval(added.lastSeenMs);
-    const history = omitBeforeChange(this.history.splice(0));
     this.rollout = {
       newest,
       previous,
       test: new VersionTest(),
       warmUps: new WarmUps(),
       lifeCycle: new LifeCycle(),
-      history,
+      history: this.history.splice(0),
     };
   }
 
@@ -214,9 +216,11 @@ export class Rollouts {
     if (allVersions.n > 0) history.push(allVersions);
     if (history.length > HISTORY_MAX) history.shift();
     if (rollout === null) return;
+    const wasBlamed = rollout.test.blame !== null;
     if (newVersionByMember.size > 0)
       rollout.test.take(newVersionByMember, oldVersion.n > 0 ? oldVersion : this.takeStandIn(rollout, nowMs));
     if (oldVersion.n > 0) followWarmUps(rollout, interval);
+    if (!wasBlamed) rollout.isSideBySide = oldVersion.n > 0;
     advanceLifeCycle(rollout, nowMs);
   }
 
@@ -285,25 +289,6 @@ const isTestOver = ({ newest, test }: CurrentRollout, nowMs: number): boolean =>
 
 const hasFailingCalls = ({ calls }: Results): boolean =>
   calls?.some(({ n, failures }) => (failures?.failed ?? 0) > ORDINARY_SHARE * n) === true;
-
-/**
- * Drops the intervals from before the share of failures last changed. A new version is then compared with how the old
- * version did at the end, and is not blamed for failures that began before the rollout.
- */
-function omitBeforeChange(history: readonly Counts[]): Counts[] {
-  const tallies = history.map(({ n, failed }) => ({ count: n, failed: failed.get(ALL_ROUTES) ?? 0 }));
-  const changedAt = findChange(tallies, CONFIRMS_FROM);
-  // The share of failures counts as changed only if it still differs when the worst intervals after the change are left
-  // out. Otherwise one burst of errors would discard most of the history.
-  const withoutBurst = tallies
-    .slice(changedAt)
-    .sort((a, b) => b.failed / b.count - a.failed / a.count)
-    .slice(BURST_INTERVALS);
-  const hasChanged =
-    withoutBurst.length > 0 &&
-    compareShares(sumTallies(tallies.slice(0, changedAt)), sumTallies(withoutBurst)) >= CONFIRMS_FROM;
-  return history.slice(hasChanged ? changedAt : 0);
-}
 
 /** Counts the requests and failures that a process has had between two of its heartbeats. */
 function subtractResults(current: Results, previous: Results): Counts {

@@ -63,7 +63,7 @@ export const formatDistinct = (problems: readonly Problem[]): string[] =>
     ([text]) => `  ${text}`,
   );
 
-export const advisesRollback = ({ advice = '' }: Problem): boolean => /\broll (?:\S+ )?back\b/i.test(advice);
+export const advisesRollback = ({ advice }: Problem): boolean => /\broll (?:\S+ )?back\b/i.test(advice);
 
 /** Returns a violation if a problem advises to roll back a service whose release has not brought the fault. */
 export function findInnocentRollback(problems: readonly Problem[], { guilty }: World): string[] {

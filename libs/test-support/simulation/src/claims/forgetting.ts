@@ -23,7 +23,7 @@ const ABSENCE = /(?:[a-z]+ )?\b(?:never|none|nothing)\b(?: [a-z]+){0,3}/gi;
 /** An instruction claims nothing, and neither does an admission of what Muster cannot see. */
 const NO_CLAIM = /^(?:If|Check|Unknown|Muster cannot)\b/;
 
-const listClaims = ({ title, impact = '', reason, advice = '' }: Problem): string[] =>
+const listClaims = ({ title, impact = '', reason, advice }: Problem): string[] =>
   [title, impact, reason, advice]
     .flatMap((text) => text.split(/(?<=\.) /))
     .flatMap((sentence) => (NO_CLAIM.test(sentence) ? [] : (sentence.match(ABSENCE) ?? [])));
@@ -43,6 +43,8 @@ export function checkForgetting(seed: number, createWorld: CreateWorld, random: 
   const seconds = playEvents(world, events);
 
   const backed = new Set(complete.shown.flatMap(listClaims));
+  // These lapses leave the baselines whole, and the two leaders may word the same fault differently.
+  if (lapse === 'forgotten members' || lapse === 'missed heartbeats') backed.add('usually none');
   const isUntrue = (claim: string): boolean =>
     world.untrue?.test(claim) === true || (claim.includes('never worked') && world.guilty === undefined);
   const findViolation = (problem: Problem): string[] =>

@@ -15,12 +15,14 @@ interface Result {
   /** It is undefined if the hop's agent never counts the work. */
   readonly ending: Omit<Work, 'name'> | undefined;
   readonly reply: Reply;
+  readonly error?: string;
 }
 
 /** A caller gives up on the next hop after this time. */
 const TIMEOUT_MS = 5000;
 /** The agent counts the work of a known route as hung after this time. */
 const HUNG_MS = 10_000;
+const NO_HANDLER = 'There is no matching message handler defined in the remote service.';
 const OWN_MS = 2;
 const STORE = 'redis://store:6379';
 const READ_ONLY = { code: 'READONLY', message: 'READONLY the replica takes no writes' };
@@ -55,7 +57,8 @@ function serve(system: System, { name, ms }: Operation, fate: Fate): Result {
   if (fate.form === 'hanging') return { ending: hang(system, fate), reply: 'none' };
   if (fate.form === 'unreached') {
     // Over TCP, NestJS answers that it has no handler. A broker only keeps or drops the message.
-    return { ending: undefined, reply: fate.evidence === 'release' && system.transport === 'tcp' ? 500 : 'none' };
+    const isAnswered = fate.evidence === 'release' && system.transport === 'tcp';
+    return isAnswered ? { ending: undefined, reply: 500, error: NO_HANDLER } : { ending: undefined, reply: 'none' };
   }
   if (fate.form === 'missing-reply') return { ...answer(200), reply: 'none' };
   if (fate.form === 'failure') return { ending: { answer: bug(name), ms, calls: [call] }, reply: 500 };
@@ -71,11 +74,11 @@ function hang(system: System, { share }: Loss): Result['ending'] {
   return system.hops.length > 1 ? giveUp('abandoned', TIMEOUT_MS) : giveUp('hung', HUNG_MS);
 }
 
-function forward(operation: Operation, callee: Hop, { ending, reply }: Result, isWrapping: boolean): Result {
+function forward(operation: Operation, callee: Hop, { ending, reply, error }: Result, isWrapping: boolean): Result {
   const to = callee.hasHandlers ? `${DESTINATION}://${nameDigest(operation)}` : `muster://${callee.service}`;
   const status = reply === 'none' ? 504 : reply;
   const failure: Failure | undefined =
-    reply === 'none' ? TIMEOUT : status >= 500 ? { class: 'remote', code: String(status) } : undefined;
+    reply === 'none' ? TIMEOUT : status >= 500 ? { class: 'remote', code: String(status), error } : undefined;
   const call = { to, ms: reply === 'none' ? TIMEOUT_MS : (ending?.ms ?? 0) + 1, failure };
   // An error reply makes `send()` throw, whereas an HTTP status and a timeout of the caller's own are no errors of a call.
   const hasThrown = callee.hasHandlers && reply !== 'none' && status >= 400;

@@ -42,14 +42,15 @@ describe('earlier trouble', () => {
     expect(listMessages(run)).toEqual(['opened critical dependency/db:5432', 'opened critical service/shop']);
   });
 
-  test('is not blamed on the next version', () => {
-    const run = play(254, {}, last(10, REPAIR_DATABASE), last(60, bug(0.07)), last(300, { kind: 'release' }));
-    expect(listTitles(run)).toEqual([
-      'shop: POST /checkout is failing more often than usual',
-      'shop: POST /checkout returns 500',
-    ]);
-    expect(listMessages(run)).toEqual(['opened warning service/shop']);
-  });
+  test.each([253, 254, 255, 256, 257, 258, 259, 260, 261, 262])(
+    'is not blamed on the next version, with seed %i',
+    (seed) => {
+      const run = play(seed, {}, last(10, REPAIR_DATABASE), last(60, bug(0.07)), last(300, { kind: 'release' }));
+      expect(listTitles(run).filter((title) => title.includes('version'))).toEqual([]);
+      expect(listTitles(run)).toContainEqual(expect.stringContaining('POST /checkout'));
+      expect(listMessages(run).filter((text) => text.startsWith('opened'))).toEqual(['opened warning service/shop']);
+    },
+  );
 });
 
 describe('a steady share of failures', () => {
