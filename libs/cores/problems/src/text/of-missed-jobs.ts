@@ -15,7 +15,7 @@ export const wordMissedJob: Wording<'missed'> = ({ key, symptoms }) => {
   const expectation = isDeclared ? 'Its schedule demands the next run by' : 'Its earlier runs suggest the next one by';
   return {
     title: `${service}: ${formatWork(name)} has missed its run`,
-    reason: `It last ran at ${formatMoment(startedAtUnixMs)}. ${expectation} ${formatMoment(dueAtUnixMs)}, but ${isProgram ? 'none has begun' : 'no member has started it'}.`,
+    reason: `It last ran at ${formatMoment(startedAtUnixMs)}. ${expectation} ${formatMoment(dueAtUnixMs)}, but Muster has not seen it begin.`,
     advice: isProgram
       ? `Check what starts the job, such as its CronJob, and whether its process can start. The next run resolves this. If the job was removed, run ${formatResolveCommand(key)}`
       : `Check whether ${service} has stopped the job's timer, or was restarting when it was due. A restart sets the timer again. This is resolved when the job runs, or when a release removes it.`,
