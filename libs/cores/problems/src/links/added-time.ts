@@ -162,7 +162,7 @@ function findFaultOfCalls(wait: Wait, trafficGrowth: number, isOfRoutes: boolean
   const delayGrowth = computeDelayGrowth(wait);
   const hasMoreCalls = callCountGrowth > Math.max(delayGrowth, GROWN_TIMES);
   // Over all work, the calls also grow if the routes that always make one get a larger part of the traffic.
-  if (hasMoreCalls && (isOfRoutes || now.n > GROWN_TIMES * wait.workCount)) return 'calls';
+  if (hasMoreCalls && (isOfRoutes || usual.n === 0 || now.n > GROWN_TIMES * wait.workCount)) return 'calls';
   return delayGrowth > (hasMoreCalls ? GROWN_TIMES : 1) ? 'target' : 'unknown';
 }
 
