@@ -22,9 +22,9 @@ export type Sighting = 'seen' | 'absent' | 'unknown';
 export interface Sign {
   /** A member must observe all of these to rule the fact out. */
   readonly kinds: readonly EvidenceKind[];
-  isIn(report: Report): boolean;
+  readonly isIn: (report: Report) => boolean;
   /** True if the report has no room left for the fact. */
-  isFull(report: Report): boolean;
+  readonly isFull: (report: Report) => boolean;
 }
 
 export function lookFor({ kinds, isIn, isFull }: Sign, members: readonly Watched[], facts: WithReports): Sighting {

@@ -18,7 +18,7 @@ import type { Service } from '../topology/topology.js';
 
 export interface Refusals {
   /** Holds the handler that refuses most, and its error. An agent reports them a few seconds after the counts. */
-  readonly leading: { readonly route: string; readonly error: CountedError } | undefined;
+  readonly leading: { readonly route: string; readonly counted: CountedError } | undefined;
   /** Says whether that handler has lost good work. If not, the refusals are those of additional messages. */
   readonly loss: Sighting;
 }
@@ -40,13 +40,13 @@ export function findRefusals(calls: readonly Calls[], receiver: Service, facts: 
   const baselines = facts.reports?.baselines.get(receiver.name);
   const ofHandlers = (baselines?.errors.listRefusals() ?? []).filter(({ route }) => isAwaitedHandler(route));
   // An `RpcException` reaches the sender as it is, and is no failure there.
-  const masked = ofHandlers.filter(({ error }) => error.name !== 'RpcException');
-  const countRefused = (group: typeof masked): number => sumBy(group, ({ error }) => error.refused?.n);
+  const masked = ofHandlers.filter(({ counted }) => counted.name !== 'RpcException');
+  const countRefused = (group: typeof masked): number => sumBy(group, ({ counted }) => counted.refused?.n);
   // The totals are reported sooner than the errors, but they include the refusals that are not masked.
   const latestCount = sumBy(receiver.expected, (member) => getFreshReport(member, facts)?.refusedCount);
   const maskedCount = countRefused(masked) + Math.max(0, latestCount - countRefused(ofHandlers));
   if (maskedCount < Math.max(1, sumBy(calls, ({ failures }) => failures?.failed) / 2)) return undefined;
-  const [commonest] = [...Map.groupBy(masked, ({ route, error }) => `${route} ${error.name}`).values()].sort(
+  const [commonest] = [...Map.groupBy(masked, ({ route, counted }) => `${route} ${counted.name}`).values()].sort(
     (left, right) => countRefused(right) - countRefused(left),
   );
   const leading = commonest?.at(-1);

@@ -45,7 +45,7 @@ function formatRefusalError(error: CountedError, service: Service, { facts, topo
   const { leading } = findRefusals(calls, topology.getService(target.service), facts) ?? {};
   if (leading === undefined) return `A call to ${target.name} had failed before. ${quoted}`;
   return asSentence(
-    `in ${target.name}, ${formatWork(leading.route)} had refused them: ${formatCountedError(leading.error)}`,
+    `in ${target.name}, ${formatWork(leading.route)} had refused them: ${formatCountedError(leading.counted)}`,
   );
 }
 

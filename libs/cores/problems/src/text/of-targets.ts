@@ -267,7 +267,7 @@ function wordRefusals(name: string, senders: string, target: Target, refusals: R
   return {
     title: `${name}${leading ? `: ${formatWork(leading.route)}` : ''} refuses messages from ${senders}`,
     reason: joinSentences(
-      leading && asSentence(`error: ${formatCountedError(leading.error)}`),
+      leading && asSentence(`error: ${formatCountedError(leading.counted)}`),
       `NestJS hides that refusal from the sender: ${formatTargetSummary(target)}`,
     ),
     advice: `Check why ${name} refuses them. If it is right to, throw an RpcException there, so that ${senders} can tell a refusal from a failure.`,

@@ -181,7 +181,7 @@ export const judgeRestart: Judge<'restart'> = ({ service: { name } }) => ({
 
 export const judgeCallee: Judge<'messages' | 'callers'> = ({ service: { name }, refusals }) => ({
   kind: 'failing',
-  fault: refusals?.leading?.error.refused && classifyRejection(refusals.leading.error.refused.status),
+  fault: refusals?.leading?.counted.refused && classifyRejection(refusals.leading.counted.refused.status),
   suspect: blameService(name),
   service: name,
 });

@@ -27,7 +27,7 @@ export interface CaughtError {
   readonly isKnownFault: boolean;
 }
 
-export interface Refusal {
+interface Refusal {
   readonly route: string;
   readonly error: CountedError;
   readonly atMs: number;
@@ -119,8 +119,8 @@ export class ServiceErrors {
   }
 
   /** Lists the errors behind the refusals of about the last minute, the oldest first. */
-  listRefusals(): readonly Refusal[] {
-    return this.refusals;
+  listRefusals(): { readonly route: string; readonly counted: CountedError }[] {
+    return this.refusals.map(({ route, error }) => ({ route, counted: error }));
   }
 
   /**
