@@ -123,7 +123,7 @@ export type TeamLink = z.infer<typeof teamLinkSchema>;
 /** The work that a problem has lost beyond the usual errors. A request that fails in several services counts once. */
 export const lostWorkSchema = z.object({
   count: z.int().min(1),
-  /** What most of it was: `request`, `message`, `delivery attempt`, `run` or `call`. More may be added. */
+  /** What most of it was: `request`, `message`, `attempt` of a consumer, `run` or `call`. More may be added. */
   unit: z.string(),
   /** An estimate, for the route and period with the most hurt clients. Absent: not known. */
   clients: z.int().min(1).optional(),

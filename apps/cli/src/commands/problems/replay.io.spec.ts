@@ -56,7 +56,7 @@ test('--explain prints no control character of a route', async () => {
     TEXT.replaceAll('"route":"GET /', String.raw`"route":"GET /\u001b[2J\nodd`),
     '--explain',
   );
-  expect(out).toMatch(/^ {4}S\d+ work .*GET \/.*odd/m);
+  expect(out).toMatch(/^ {4}S\d+ failed .*GET \/.*odd/m);
   expect(out).not.toContain('\u001B');
 });
 

@@ -3,7 +3,6 @@
  * records. The records are stored in pages, so that a closing rewrites only one page instead of the whole history.
  */
 import type { PastProblem, Problem, ProblemHistory, ProblemSource } from '@muster/contracts';
-import { measureLastedMs } from '@muster/explain';
 import { isPage } from '../severity/severity.js';
 import { truncate } from '../input/limits.js';
 import { removeTrackingFields } from './conditions.js';
@@ -113,5 +112,5 @@ const summarizeSource = (key: string, records: readonly PastProblem[]): ProblemS
   count: records.length,
   sentCount: records.filter(({ wasSent }) => wasSent).length,
   criticalCount: records.filter(({ severity }) => isPage(severity)).length,
-  openMs: records.reduce((sum, record) => sum + measureLastedMs(record), 0),
+  openMs: records.reduce((sum, record) => sum + (record.lastedMs ?? record.closedAtUnixMs - record.openedAtUnixMs), 0),
 });

@@ -170,6 +170,6 @@ function countOnce(work: readonly Part[], calls: readonly Part[], dependencies: 
 /** A consumer may try one message many times, so its failures count attempts. */
 function nameUnit(route: string): string {
   if (isTarget(route)) return 'call';
-  if (isHandler(route)) return isInTotals(route) ? 'message' : 'delivery attempt';
+  if (isHandler(route)) return isInTotals(route) ? 'message' : 'attempt';
   return isJob(route) ? 'run' : 'request';
 }
