@@ -260,7 +260,7 @@ export const wordWork: Wording<'work'> = (cause, context) => {
     isCountedLate: failure && hasWaited(failure),
   } as const;
   const trouble = {
-    members: findGradualLoss(worstRoute) ? service.expected : members,
+    ...(!findGradualLoss(worstRoute) && { members }),
     ...(!mayLeak && { work, sinceUnixMs: findOnset(worstRoute) }),
   };
   const rollout = findSuspectRelease(service, trouble, context.facts);

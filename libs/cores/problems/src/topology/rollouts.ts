@@ -23,7 +23,7 @@ type Process = Pick<Watched, 'nodeId' | 'tags'>;
 
 /** Describes what goes badly in a service. The more a rule knows of it, the more the comparison can decide. */
 export interface Trouble {
-  /** Default: all members. */
+  /** Default: all members, or with `work` those of the newest release, since the counts tell the releases apart. */
   readonly members?: readonly Process[];
   /** It is absent if the records of releases do not count this kind of trouble. */
   readonly work?: Work;
@@ -55,8 +55,8 @@ export const findSharedRollout = (service: string, members: readonly Process[], 
 
 /** Returns the recent release of the troubled members, unless the comparison clears it. */
 export function findSuspectRelease(service: Service, trouble: Trouble, facts: Facts): SuspectRelease | undefined {
-  const { members = service.expected, isFromStart } = trouble;
-  const seen = findSharedRollout(service.name, members, facts);
+  const { members = [], isFromStart } = trouble;
+  const seen = findSharedRollout(service.name, trouble.work ? members : (trouble.members ?? service.expected), facts);
   const rollout = seen ?? (isFromStart ? inferRollout(service, trouble, facts) : undefined);
   if (rollout === undefined) return undefined;
   const comparison = compareReleases(service, rollout, trouble, facts);
@@ -71,9 +71,12 @@ export function compareReleases(service: Service, rollout: Rollout, trouble: Tro
   const hasOlderPeer = peers.some(({ tags }) => rollout.track === undefined || identifyTrack(tags) === rollout.track);
   if (hasOlderPeer && members.length > 1) return 'worse';
 
-  const byCounts = (work && facts.reports?.compareWork(service.name, rollout, work)) ?? 'unknown';
+  const own = service.expected.filter((member) => isOfRollout(member, rollout));
+  const isSideBySide =
+    members.length > 1 && service.expected.some((member) => isServing(member) && !own.includes(member));
+  const byCounts = (work && facts.reports?.compareWork(service.name, rollout, { ...work, isSideBySide })) ?? 'unknown';
   // One troubled member among several of its release may have a fault of its own, such as a full disk.
-  const isAlone = members.length === 1 && service.expected.filter((other) => isOfRollout(other, rollout)).length > 1;
+  const isAlone = members.length === 1 && own.length > 1;
   if (byCounts !== 'unknown') return byCounts === 'worse' && isAlone ? 'unknown' : byCounts;
   return compareByOnset(rollout, members, trouble, facts);
 }

@@ -16,6 +16,8 @@ export interface Work {
   readonly outcome: 'failed' | 'rejected' | 'unhandled';
   /** True for timeouts. They are counted a window after their start, so the first successes alone clear nothing. */
   readonly isCountedLate?: boolean | undefined;
+  /** True if untroubled members of the old release still serve. The present then decides, and not the start. */
+  readonly isSideBySide?: boolean;
 }
 
 /** Says what a heartbeat adds to the previous heartbeat of the same process. */
@@ -51,6 +53,8 @@ const createCounts = (): Counts => ({ count: 0, failed: 0, rejected: 0 });
 const countRejected = ({ refused = 0, redirected = 0 }: Results): number => refused + redirected;
 const isClearlyAbove = (tally: Tally, other: Tally): boolean =>
   computeTallyShare(tally) >= 1.5 * computeTallyShare(other) && compareShares(tally, other) >= CONFIRMS_FROM;
+const isFarAbove = (tally: Tally, other: Tally): boolean =>
+  CLEAR_SHARE * computeTallyShare(tally) >= computeTallyShare(other) && isClearlyAbove(tally, other);
 
 export class ReleaseRecord {
   private readonly histories = new Map<string, History>();
@@ -80,22 +84,24 @@ export class ReleaseRecord {
   }
 
   /** The result is `unknown` if either release lacks a record of this work, or if chance explains the figures. */
-  compare(old: ReleaseRecord, { name, outcome, isCountedLate }: Work): Comparison {
+  compare(old: ReleaseRecord, { name, outcome, isCountedLate, isSideBySide }: Work): Comparison {
     const handles = ({ subscriptions }: ReleaseRecord): boolean => subscriptions.includes(name.replace(/^.*\//, ''));
     if (outcome === 'unhandled') return this.subscriptions && handles(old) && !handles(this) ? 'worse' : 'unknown';
     const [history, oldHistory] = [this.histories.get(name), old.histories.get(name)];
     if (history === undefined) return 'unknown';
     const read = (counts: Counts): Tally => ({ count: counts.count, failed: counts[outcome] });
-    const total = read(history.total);
+    const [total, now] = [read(history.total), read(history.recent)];
+    const oldEnd = read(oldHistory?.recent ?? createCounts());
+    const isOldWorking = isSideBySide && history.lastAtMs - (oldHistory?.lastAtMs ?? -Infinity) <= OPENING_MS;
+    if (isOldWorking && isFarAbove(now, oldEnd)) return 'worse';
     const marks = history.marks.filter(({ ageMs }) => !isCountedLate || ageMs > OPENING_MS + WINDOW_MS);
-    const hasDoneWell = marks.map(read).some((mark) => {
-      const after = { count: total.count - mark.count, failed: total.failed - mark.failed };
-      return computeTallyShare(mark) <= CLEAR_SHARE * computeTallyShare(after) && isClearlyAbove(after, mark);
-    });
-    if (hasDoneWell) return 'not-worse';
+    const hasDoneWell = marks
+      .map(read)
+      .some((mark) => isFarAbove({ count: total.count - mark.count, failed: total.failed - mark.failed }, mark));
+    if (hasDoneWell) return isOldWorking ? 'unknown' : 'not-worse';
     if (oldHistory === undefined) return 'unknown';
 
-    const [oldTotal, oldEnd] = [read(oldHistory.total), read(oldHistory.recent)];
+    const oldTotal = read(oldHistory.total);
     const measureRise = (tally: Tally): number => computeTallyShare(tally) - computeTallyShare(oldTotal);
     if (isClearlyAbove(oldEnd, oldTotal) && measureRise(oldEnd) >= CLEAR_SHARE * measureRise(total)) return 'not-worse';
     const didOldEndWell = measureRise(oldEnd) < CLEAR_SHARE * measureRise(total) && isClearlyAbove(total, oldEnd);

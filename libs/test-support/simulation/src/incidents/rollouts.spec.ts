@@ -6,6 +6,7 @@ const SEEDS = Array.from({ length: 100 }, (_, at) => at + 1);
 describe('a new version that fails 8% on two of four members, at 50 requests a second', () => {
   test.each([
     ['from its start', 0],
+    ['12 s after its start', 12],
     ['two minutes after its start', 120],
   ])('is named within a minute in 9 of 10 runs if it fails at random %s', (_, faultAfterSeconds) => {
     const inTime = SEEDS.filter((seed) => measureNamingSeconds(seed, faultAfterSeconds) <= 60);
