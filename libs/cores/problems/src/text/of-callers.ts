@@ -75,13 +75,11 @@ function wordCallersFault(cause: CallerCause, { facts }: WordingContext): Words 
         reason: `These ${nouns} worked until that restart, and have failed since.`,
         advice: `Check the TLS settings of ${name} for ${target.place}: whether that port expects TLS at once or by STARTTLS, and the versions and client certificates that it accepts.`,
       };
-    case 'new-release': {
-      const history = `These ${nouns} worked on ${rollout?.previous}, and have failed on ${rollout?.version} from its start.`;
+    case 'new-release':
       return {
         title: `${name}: ${nouns} to ${target.name} are timing out`,
-        reason: joinSentences(history, !isUnknown && `${target.name} answers other ${nouns}.`),
+        reason: `These ${nouns} worked on ${rollout?.previous}.${isUnknown ? '' : ` ${target.name} answers other ${nouns}.`}`,
         advice: `${isUnknown ? `Check whether ${target.name} responds from where ${name} runs. If it does, compare` : 'Compare'} the ${nouns} of both releases, and their timeouts.`,
       };
-    }
   }
 }

@@ -104,12 +104,8 @@ export const wordCaught: Wording<'caught'> = ({ key, service, symptoms }, { fact
     ),
     advice: adviseOnError(leading),
   };
-  return mentionRelease(
-    words,
-    service,
-    { members: listMembersWithSymptoms(symptoms), sinceUnixMs: findOnset(symptoms) },
-    facts,
-  );
+  const trouble = { members: listMembersWithSymptoms(symptoms), sinceUnixMs: findOnset(symptoms) };
+  return mentionRelease(words, service, trouble, facts);
 };
 
 export const formatDryTitle = ({ service, route }: DrySymptom): string =>

@@ -102,12 +102,8 @@ export const wordRejection: Wording<'rejected'> = (cause, context) => {
     ),
     advice: joinSentences(error && 'Start from the error in the details.', advice),
   };
-  return mentionRelease(
-    words,
-    service,
-    { work: { name: isStray ? ALL_ROUTES : leading.route, outcome: 'rejected' }, sinceUnixMs: leading.sinceUnixMs },
-    facts,
-  );
+  const work = { name: isStray ? ALL_ROUTES : leading.route, outcome: 'rejected' } as const;
+  return mentionRelease(words, service, { work, sinceUnixMs: leading.sinceUnixMs }, facts);
 };
 
 /** The title mentions no rollout, because it may name several services. */

@@ -254,15 +254,10 @@ export const wordWork: Wording<'work'> = (cause, context) => {
   const failure = findRouteFailure(worstRoute);
   // A failure whose class names an exhausted resource may come long after the release that leaks it.
   const mayLeak = blame === 'class' && failure?.class !== 'schema';
-  const work = {
-    name: worstRoute[0]?.route ?? ANY_ROUTE,
-    outcome: 'failed',
-    isCountedLate: failure && hasWaited(failure),
-  } as const;
-  const trouble = {
-    ...(!findGradualLoss(worstRoute) && { members }),
-    ...(!mayLeak && { work, sinceUnixMs: findOnset(worstRoute) }),
-  };
+  const isCountedLate = failure && hasWaited(failure);
+  const work = { name: worstRoute[0]?.route ?? ANY_ROUTE, outcome: 'failed', isCountedLate } as const;
+  const dated = !mayLeak && { work, sinceUnixMs: findOnset(worstRoute) };
+  const trouble = { ...dated, ...(!findGradualLoss(worstRoute) && { members }) };
   const rollout = findSuspectRelease(service, trouble, context.facts);
   const hasNothingToPointTo = blame === 'unknown' && rollout === undefined && !hasError(failure) && !failure?.via;
   const unseen = wordSighting(lookFor(LEAD, members, context.facts), {

@@ -28,24 +28,24 @@ export function adviseOnRelease(service: string, release: SuspectRelease | undef
   return `Roll ${service} back to ${rollbackTarget}${rollbackTarget === previous ? '' : ` (${previous} had faults too)`}.`;
 }
 
-export const addRelease = (words: Words, service: Service, release: SuspectRelease | undefined): Words =>
-  release === undefined
-    ? words
-    : {
-        title: `${words.title} ${formatOnRelease(release)}`,
-        reason: joinSentences(words.reason, formatRolloutAge(release)),
-        advice: joinSentences(adviseOnRelease(service.name, release), words.advice),
-      };
+export function addRelease(words: Words, service: Service, release: SuspectRelease | undefined): Words {
+  if (release === undefined) return words;
+  return {
+    title: `${words.title} ${formatOnRelease(release)}`,
+    reason: joinSentences(words.reason, formatRolloutAge(release)),
+    advice: joinSentences(adviseOnRelease(service.name, release), words.advice),
+  };
+}
 
 /** Adds the recent release of the service to the text, unless the comparison clears it of this trouble. */
 export const mentionRelease = (words: Words, service: Service, trouble: Trouble, facts: Facts): Words =>
   addRelease(words, service, findSuspectRelease(service, trouble, facts));
 
+type Called = { readonly target: Target; readonly symptoms: readonly Symptom[] };
+
 /** Names the release of a service whose trouble only its callers see. The title stays, because it names them too. */
 export const withCalleeRelease =
-  <Cause extends { readonly target: Target; readonly symptoms: readonly Symptom[] }>(
-    word: (cause: Cause, context: WordingContext) => Words,
-  ) =>
+  <Cause extends Called>(word: (cause: Cause, context: WordingContext) => Words) =>
   (cause: Cause, context: WordingContext): Words => {
     const service = context.topology.findServiceByKey(cause.target.key);
     const words = word(cause, context);

@@ -88,7 +88,9 @@ function compareByOnset(rollout: Rollout, members: readonly Process[], trouble: 
   const agesMs = members.map(({ nodeId }) => facts.reports?.measureAgeMs(nodeId) ?? Infinity);
   const isLate = Math.min(rollout.agoMs, ...agesMs) - troubleMs > SINCE_START_MS;
   if (isLate || troubleMs - rollout.agoMs > AT_ONSET.afterMs) return 'not-worse';
-  return isFromStart && troubleMs <= rollout.agoMs ? 'worse' : 'unknown';
+  // Processes may have been restarted since the rollout, so their start is not always that of the release.
+  const workedMs = rollout.agoMs - troubleMs;
+  return isFromStart && workedMs >= 0 && workedMs <= SINCE_START_MS ? 'worse' : 'unknown';
 }
 
 /**

@@ -20,6 +20,7 @@ import {
   SLOW_INTERVALS,
   SLOW_LASTING_MS,
   SLOW_WINDOW,
+  OPENING_MS,
   WARM_MS,
 } from '../policy/index.js';
 import { isJob, isRequest, isTarget } from '../ledger/routes.js';
@@ -309,7 +310,7 @@ export class Series {
       hasEnded: areMostQuickAgain(judged, new Set(nodeIds), level),
       lastedMs: this.updateLastedMs(detection, slowSamples, lastMs),
       isSinceStart:
-        previous?.isSinceStart ?? ofSlowMembers.every(({ source }) => sinceMs - source.firstWorkMs < WARM_MS / 2),
+        previous?.isSinceStart ?? ofSlowMembers.every(({ source }) => sinceMs - source.firstWorkMs < OPENING_MS),
       now: sumSamples(ofSlowMembers),
       usual,
       isAgainstPeers: usual !== this.usual,
