@@ -111,6 +111,18 @@ test.each([
   },
 );
 
+test('a release that has served is not blamed if it crashes at a later start', () => {
+  release('1.0.0', 50);
+  release('1.1.0', 30);
+  world.deploy('shop', '1.1.0', { count: 0 });
+  for (const incarnation of [1, 2, 3]) {
+    const report = { nodeId: 'new', service: 'shop', isAtStart: true, cause: 'exception', incarnation };
+    world.reports.takeExit({ ...report, version: '1.1.0' }, world.nowUnixMs);
+    world.run(5);
+  }
+  expect(describeOpen()).toMatch(/crashes on startup\. Fix the error/);
+});
+
 test.each([
   ['is unknown if there is nothing to point to', false, undefined, true],
   ['is not called unknown if an error is quoted', false, 'Error: no template', false],

@@ -101,7 +101,7 @@ test('a rollout from before the recording is still named', () => {
   world.run(20);
   const { messages, fromUnixMs } = world.replayed(world.lines(world.nowUnixMs - 30_000));
   expect(world.nowUnixMs - fromUnixMs).toBeLessThan(90_000);
-  expect(JSON.stringify(messages)).toContain('version 2');
+  expect(JSON.stringify(messages)).toContain('Version 2 of shop began to replace');
   expect(messages).toEqual(world.messages);
 });
 

@@ -17,7 +17,7 @@ import {
   formatWhyCommand,
   withPodLastWords,
 } from '@muster/report-texts';
-import { formatNearLimit, formatPod, sumBy } from '@muster/reports';
+import { ALL_ROUTES, formatNearLimit, formatPod, sumBy } from '@muster/reports';
 import { type Facts, convertToUnixMs, type Watched } from '../input/facts.js';
 import { readLastWords, readLossKind, wasRestarted } from '../input/prose.js';
 import type { CauseOf, MemberKind } from '../links/cause.js';
@@ -213,7 +213,8 @@ export const wordCrashes: Wording<'crash'> = ({ service, symptoms }, { facts }) 
   const tags = { ...latest.tags, ...(latest.version !== undefined && { version: latest.version }) };
   const trouble = { members: [{ nodeId: latest.nodeId, tags }], peers: service.expected.filter(isServing) };
   // A process that crashes after its start may have a leak.
-  const onset = latest.isAtStart && { isFromStart: true, sinceUnixMs: facts.nowUnixMs - spanMs };
+  const work = { name: ALL_ROUTES, outcome: 'unstarted' } as const;
+  const onset = latest.isAtStart && { work, isFromStart: true, sinceUnixMs: facts.nowUnixMs - spanMs };
   const rollout = findSuspectRelease(service, { ...trouble, ...onset }, facts);
   const member = latest.isAtStart ? undefined : service.all.find(({ nodeId }) => nodeId === latest.nodeId);
   const pod = wordPod(member, facts);

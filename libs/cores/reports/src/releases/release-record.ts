@@ -13,7 +13,8 @@ export type Comparison = 'worse' | 'not-worse' | 'unknown';
 export interface Work {
   /** A route, handler or job, the URL of a call, or `ALL_ROUTES`. For `unhandled`, the URL of a message pattern. */
   readonly name: string;
-  readonly outcome: 'failed' | 'rejected' | 'unhandled';
+  /** `unstarted` stands for a crash at the start, of which any finished work clears a release. */
+  readonly outcome: 'failed' | 'rejected' | 'unhandled' | 'unstarted';
   /** True for timeouts. They are counted a window after their start, so the first successes alone clear nothing. */
   readonly isCountedLate?: boolean | undefined;
   /** True if untroubled members of the old release still serve. The present then decides, and not the start. */
@@ -89,6 +90,7 @@ export class ReleaseRecord {
     if (outcome === 'unhandled') return this.subscriptions && handles(old) && !handles(this) ? 'worse' : 'unknown';
     const [history, oldHistory] = [this.histories.get(name), old.histories.get(name)];
     if (history === undefined) return 'unknown';
+    if (outcome === 'unstarted') return 'not-worse';
     const read = (counts: Counts): Tally => ({ count: counts.count, failed: counts[outcome] });
     const [total, now] = [read(history.total), read(history.recent)];
     const oldEnd = read(oldHistory?.recent ?? createCounts());
