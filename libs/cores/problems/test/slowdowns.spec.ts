@@ -257,7 +257,7 @@ describe('a rollout', () => {
     },
   );
 
-  test('a rollout that is slower is not over while it is stopped, and is blamed again after its restart', () => {
+  test('a rollout that is slower is not over while it is stopped, and is found slow again after its restart', () => {
     rollOut();
     does(queries(3, 200));
     world.run(90);
@@ -265,7 +265,7 @@ describe('a rollout', () => {
     expect(after(200)).toEqual(['orders is slower on version 2 than on 1']);
     world.start('orders', 2, { tags: { version: '2' } });
     world.run(90);
-    expect(world.open).toMatchObject([{ cause: { kind: 'version' }, fault: 'slow-calls' }]);
+    expect(world.open).toMatchObject([{ key: 'service/orders', fault: 'slow-calls' }]);
   });
 
   test('a rollout is not blamed for a later slowdown', () => {

@@ -159,14 +159,11 @@ function classifyOtherCallers({ members }: Breakdown, wait: Wait): OtherCallers 
 }
 
 /** Returns the release of the slow members if it is worse than the one before. */
-function findSlowerRollout(breakdown: Breakdown, { facts, past }: Context): SuspectRelease | undefined {
+function findSlowerRollout(breakdown: Breakdown, { facts }: Context): SuspectRelease | undefined {
   const { service, fault, members, peers } = breakdown;
   const [worst] = breakdown.slow;
   if (worst === undefined || members.length === 0 || fault === 'traffic' || fault === 'starved') return undefined;
-  // A restart of a release that is already blamed does not move the onset.
-  const open = past.findProblem(service.key);
-  const slowUnixMs = facts.nowUnixMs - ((facts.reports?.nowMs ?? 0) - worst.sinceMs);
-  const sinceUnixMs = open?.cause?.kind === 'version' ? open.openedAtUnixMs : slowUnixMs;
+  const sinceUnixMs = facts.nowUnixMs - ((facts.reports?.nowMs ?? 0) - worst.sinceMs);
   const release = findSuspectRelease(service, { members, peers, sinceUnixMs, isFromStart: worst.isSinceStart }, facts);
   return release?.isWorse ? release : undefined;
 }
