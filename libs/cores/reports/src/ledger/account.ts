@@ -132,8 +132,10 @@ export abstract class Account<S extends Step> {
     return this.hasStopped(WINDOW_MS) ? 'usual' : 'trouble';
   }
 
+  /** A small loss must fall far, so that it does not come and go. After an outage, a few ordinary errors are no loss. */
   protected get isPaused(): boolean {
-    return this.measureShare(this.latest) <= Math.min(this.openingShare / 3, this.leastShare / 2);
+    const wasOutage = this.isOpen && this.openingShare > 1 / 2;
+    return this.measureShare(this.latest) <= Math.min(this.openingShare / 3, this.leastShare / (wasOutage ? 1 : 2));
   }
 
   private judge(held: S, pauseMs: number): Finding {

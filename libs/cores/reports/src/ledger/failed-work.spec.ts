@@ -69,3 +69,12 @@ test('an open loss that an earlier release has stored goes on, and so is not sen
   play(2, 0.05);
   expect(failures.loss).toMatchObject({ isLasting: true, share: expect.closeTo(0.05) });
 });
+
+test.each([
+  [0.015, false],
+  [0.06, true],
+])('after an outage, a share of %d that still fails goes on as its loss: %s', (share, isOpen) => {
+  play(300, 1);
+  play(120, share);
+  expect(failures.isOpen).toBe(isOpen);
+});
