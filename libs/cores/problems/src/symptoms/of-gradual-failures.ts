@@ -7,6 +7,7 @@ import {
   isTarget,
   LAST_FAILURE_MS,
   type Ledger,
+  type Loss,
   MANY_FAILURES,
   NEARLY_ALL,
   PERIOD,
@@ -78,7 +79,7 @@ export function findGradualFailures(
       isEstablished: isMaterial,
       // A share that rests on few failures is too high by chance, because its time begins with a failure.
       isInDoubt: loss.lost < MANY_FAILURES.count,
-      isOnTop: loss.clients?.ofMany === 1 || ofRoute.some(({ isOnTop }) => isOnTop),
+      isOnTop: isOfOneClient(loss, ofRoute),
       isStuck: false,
       isMarked: false,
       sinceUnixMs: convertToUnixMs(loss.sinceMs, facts),
@@ -86,6 +87,9 @@ export function findGradualFailures(
   });
   return symptoms.sort((a, b) => b.loss.lost - a.loss.lost).slice(0, ROUTES_MAX);
 }
+
+const isOfOneClient = ({ clients }: Loss, inWindow: readonly WorkSymptom[]): boolean =>
+  clients?.ofMany === 1 || inWindow.some(({ isOnTop }) => isOnTop);
 
 /** Rejections that replace nearly all work leave no successes to show that its failures have ended, so time must show it. */
 function isNowRejected(ofRoute: Ledger, ofService: Ledger): boolean {

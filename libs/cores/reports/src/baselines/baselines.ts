@@ -3,9 +3,10 @@
  * start of a process, so each heartbeat is subtracted from the next, and the difference goes to the baselines of the
  * service. The numbers of processes and series are limited, so that memory is bounded.
  */
-import { type Beat, type Histogram, type Results, type Usage, TRAFFIC_WINDOW_MS } from '@muster/contracts';
+import type { Beat, Histogram, Results, Usage } from '@muster/contracts';
 import type { Refuse } from '@muster/explain';
 import { releaseIn } from '@muster/membership';
+import { WINDOW_MS } from '../ledger/window.js';
 import type { StoredErrorSeries } from '../ledger/caught-errors/error-series.js';
 import type { StoredFlows } from '../ledger/flows/service-flows.js';
 import type { StoredJob } from '../jobs/job.js';
@@ -290,7 +291,7 @@ export class Baselines {
       return undefined;
     }
     const wasSwept = this.sweptIncarnations.get(nodeId) === incarnation;
-    const isSeenFromStart = !wasSwept && computeAgeMs(beat) < knownMs + TRAFFIC_WINDOW_MS;
+    const isSeenFromStart = !wasSwept && computeAgeMs(beat) < knownMs + WINDOW_MS;
     const observesOwnTime = beat.observes?.includes('own-time') ?? true;
     const source: Process = {
       nodeId,

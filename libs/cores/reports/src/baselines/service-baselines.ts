@@ -2,8 +2,8 @@
  * This file holds all baselines of one service, and reviews every few seconds which of its routes, handlers and jobs
  * are slow. Every coordinator keeps these baselines, so that a new leader does not have to learn them first.
  */
-import { TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import type { LimitName } from '@muster/explain';
+import { WINDOW_MS } from '../ledger/window.js';
 import { ServiceErrors } from '../ledger/caught-errors/service-errors.js';
 import { ServiceFlows } from '../ledger/flows/service-flows.js';
 import { ServiceJobs } from '../jobs/service-jobs.js';
@@ -98,7 +98,7 @@ export class ServiceBaselines {
     this.reviewedAtMs = nowMs;
     for (const series of suspects)
       series.expire(nowMs, SAMPLES_MAX.all / suspects.size, SAMPLES_MAX.old / suspects.size);
-    this.judgeSuspects(({ lastSeenMs }) => nowMs - lastSeenMs < intervalMs + TRAFFIC_WINDOW_MS, nowMs);
+    this.judgeSuspects(({ lastSeenMs }) => nowMs - lastSeenMs < intervalMs + WINDOW_MS, nowMs);
     this.slow = this.listSlowWork(nowMs);
     if (this.slow.length > 0) this.excludeSlowdownFromLearning();
   }

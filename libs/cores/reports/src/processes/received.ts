@@ -1,13 +1,6 @@
 /** This file keeps the latest heartbeats of one process, and turns them into the `Report` that rules read. */
-import {
-  type Beat,
-  type CallReport,
-  type NearLimit,
-  type Peers,
-  type Results,
-  type RouteReport,
-  TRAFFIC_WINDOW_MS,
-} from '@muster/contracts';
+import type { Beat, CallReport, NearLimit, Peers, Results, RouteReport } from '@muster/contracts';
+import { WINDOW_MS } from '../ledger/window.js';
 import { CallJumps } from './call-jumps.js';
 import type { Deployments } from '../releases/deployments.js';
 import { Durations } from './durations.js';
@@ -164,7 +157,7 @@ export function updateFigures(received: Received, beat: Beat, nowMs: number): vo
   updateStreaks(received, results);
   if (results?.routes?.length) received.lastRoutes = { routes: results.routes, atMs: nowMs };
   else if (isOlderThan(received.lastRoutes, RECENT_MS, nowMs)) received.lastRoutes = undefined;
-  received.freshUntilMs = nowMs + beat.intervalMs + TRAFFIC_WINDOW_MS;
+  received.freshUntilMs = nowMs + beat.intervalMs + WINDOW_MS;
 }
 
 function updateStreaks(received: Received, results: Results | undefined): void {
@@ -195,7 +188,7 @@ function updateWorkAndCalls(received: Received, results: Results, beat: Beat, no
  * traffic from other servers.
  */
 function isNewLoad({ httpUrl, seq, intervalMs }: Beat, { firstAtMs }: Received, nowMs: number): boolean {
-  const wasSeenFromStart = seq * intervalMs < nowMs - firstAtMs + TRAFFIC_WINDOW_MS;
+  const wasSeenFromStart = seq * intervalMs < nowMs - firstAtMs + WINDOW_MS;
   return httpUrl === null && wasSeenFromStart;
 }
 
