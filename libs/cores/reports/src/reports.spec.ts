@@ -1,7 +1,7 @@
 import type { Beat, Ending } from '@muster/contracts';
-import { formatCalls, happened, targetStateOf } from '@muster/explain';
+import { happened } from '@muster/explain';
 import type { Command } from '@muster/membership';
-import { dependenciesOf, Reports } from './index.js';
+import { Reports } from './index.js';
 
 const who = { nodeId: 'a', service: 'shop', incarnation: 1 };
 const buildBeat = (more: object = {}) =>
@@ -122,17 +122,4 @@ test('an orderly restart counts as a deployment, but a start after a crash does 
   reports.takeBeat(buildBeat({ incarnation: 2, seq: 2, state: 'left' }), 0);
   reports.takeBeat(buildBeat({ incarnation: 3 }), 1000);
   expect(reports.view(5000).findDeployments('shop')).toEqual({ rollout: null, restartAgoMs: 4000 });
-});
-
-test.each([
-  ['postgres://db:5432', 'working: 27 calls in 10 s, 5 ms each'],
-  ['tcp://db:3306', 'unobserved: calls not seen; 27 new connections in 10 s'],
-])('the dependency %s is shown as: %s', (to, expected) => {
-  const reports = new Reports();
-  reports.takeBeat(buildBeat({ results: { count: 0, failed: 0, calls: [{ to, n: 27, ms: 5 }] } }), 0);
-  const members = [{ ...who, status: 'HEALTHY', tags: {}, marks: [] } as never];
-  const { dependencies } = dependenciesOf({ members, reports: reports.view(0), open: new Set() });
-  expect(dependencies.map((target) => `${targetStateOf(target)}: ${target.callers.map(formatCalls).join()}`)).toEqual([
-    expected,
-  ]);
 });

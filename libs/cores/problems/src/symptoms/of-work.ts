@@ -22,6 +22,7 @@ import {
   type Judging,
   MINOR_SHARE,
   ORDINARY_SHARE,
+  OUTAGE_SHARE,
   computeTallyShare,
   haveOtherShares,
   isMostBeyondChance,
@@ -172,7 +173,8 @@ function measureSinceMs(
   sinceChange: WorkSymptom['sinceChange'],
 ): number {
   const streakMs = measureTroubleMs([report]);
-  const ledgerMs = sinceOnset && !sinceOnset.isDoubtful ? Math.min(sinceOnset.sinceMs, sinceChange?.ms ?? 0) : 0;
+  const isPart = sinceChange !== undefined && computeTallyShare(sinceChange) < OUTAGE_SHARE;
+  const ledgerMs = isPart && sinceOnset && !sinceOnset.isDoubtful ? Math.min(sinceOnset.sinceMs, sinceChange.ms) : 0;
   return streakMs < WINDOW_MS && ledgerMs > WINDOW_MS ? ledgerMs : streakMs;
 }
 

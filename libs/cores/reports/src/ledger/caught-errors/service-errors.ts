@@ -29,7 +29,7 @@ export interface CaughtError {
 
 interface Refusal {
   readonly route: string;
-  readonly error: CountedError;
+  readonly counted: CountedError;
   readonly atMs: number;
 }
 
@@ -76,7 +76,7 @@ export class ServiceErrors {
   take(nodeId: string, { counts, spanMs }: ErrorCounts, nowMs: number): void {
     for (const count of counts) {
       for (const error of count.errors ?? [])
-        if (error.refused) this.refusals.push({ route: count.of, error, atMs: nowMs });
+        if (error.refused) this.refusals.push({ route: count.of, counted: error, atMs: nowMs });
       // The paths on which a scanner is refused must not displace the series of real routes.
       const series = count.n + (count.earlier ?? 0) > 0 ? this.findOrAddSeries(count.of, count.to, nowMs) : undefined;
       // A route without a series loses nothing until it meets an error.
@@ -138,7 +138,7 @@ export class ServiceErrors {
     // In a large service, the kept reports cover only the last seconds.
     const coveredMs = recent.length < REFUSALS_MAX ? recentMs : nowMs - (recent[0]?.atMs ?? nowMs);
     const errors = recent.flatMap((refusal) =>
-      refusal.error.refused?.status === status && refusal.route === (route ?? refusal.route) ? refusal.error : [],
+      refusal.counted.refused?.status === status && refusal.route === (route ?? refusal.route) ? refusal.counted : [],
     );
     const kinds = Array.from(Map.groupBy(errors, identifyError).values(), (reports) => ({
       error: reports.findLast(({ message }) => message !== undefined) ?? (reports.at(-1) as CountedError),
