@@ -96,7 +96,11 @@ export class HurtClients<S extends Step> {
     const losers = failed > 0 ? this.early : undefined;
     if (losers !== undefined) [this.early, this.ofLoss] = [undefined, addLosers(this.ofLoss, losers)];
     const clients = this.countNew(losers, step.ms);
-    if (isOpen) return undefined;
+    // Other evidence may have been quicker. The rise then belongs to that loss, and must not open it again after its end.
+    if (isOpen) {
+      this.rise = undefined;
+      return undefined;
+    }
     if (this.rise === undefined && clients === 0) {
       this.learn(count, 0, step.ms);
       return undefined;
