@@ -2,8 +2,6 @@
 import { simulateHarm } from './simulate-harm.js';
 
 const SEEDS = { first: 1, count: 80, inOneTest: 20 };
-/** The detectors are known to break a property with these seeds. */
-const BROKEN_SEEDS = new Set([36]);
 const TEST_MS_MAX = 60_000;
 const firstSeeds = Array.from({ length: SEEDS.count / SEEDS.inOneTest }, (_, at) => SEEDS.first + at * SEEDS.inOneTest);
 
@@ -11,7 +9,7 @@ test.each(firstSeeds)(
   'the cases from seed %i on break no property, and most of them apply',
   (first) => {
     const seeds = Array.from({ length: SEEDS.inOneTest }, (_, at) => first + at);
-    const results = seeds.filter((seed) => !BROKEN_SEEDS.has(seed)).map((seed) => simulateHarm({ seed }));
+    const results = seeds.map((seed) => simulateHarm({ seed }));
     expect(results.flatMap(({ seed, violations }) => violations.map((text) => `seed ${seed}, ${text}`))).toEqual([]);
     const applied = results.filter(({ counts }) => Object.values(counts).includes(1));
     expect(applied.length).toBeGreaterThan(SEEDS.inOneTest / 2);

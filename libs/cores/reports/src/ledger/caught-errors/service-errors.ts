@@ -120,7 +120,7 @@ export class ServiceErrors {
 
   /** Lists the errors behind the refusals of about the last minute, the oldest first. */
   listRefusals(): { readonly route: string; readonly counted: CountedError }[] {
-    return this.refusals.map(({ route, error }) => ({ route, counted: error }));
+    return this.refusals.map(({ route, counted }) => ({ route, counted: counted }));
   }
 
   /**
