@@ -2,17 +2,13 @@
 import { simulateSequence } from './simulate-sequence.js';
 
 const SEEDS = { first: 701, count: 120, inOneTest: 20 };
-/** The detectors are known to break a property with these seeds. */
-const BROKEN_SEEDS = new Set([730, 754, 768, 816]);
 const TEST_MS_MAX = 60_000;
 const firstSeeds = Array.from({ length: SEEDS.count / SEEDS.inOneTest }, (_, at) => SEEDS.first + at * SEEDS.inOneTest);
 
 test.each(firstSeeds)(
   'the sequences from seed %i on break no property',
   (first) => {
-    const seeds = Array.from({ length: SEEDS.inOneTest }, (_, at) => first + at).filter(
-      (seed) => !BROKEN_SEEDS.has(seed),
-    );
+    const seeds = Array.from({ length: SEEDS.inOneTest }, (_, at) => first + at);
     const violations = seeds.flatMap((seed) =>
       simulateSequence({ seed, isTraced: false }).violations.map((text) => `seed ${seed}, ${text}`),
     );

@@ -119,8 +119,8 @@ export class ServiceErrors {
   }
 
   /** Lists the errors behind the refusals of about the last minute, the oldest first. */
-  listRefusals(): { readonly route: string; readonly counted: CountedError }[] {
-    return this.refusals.map(({ route, counted }) => ({ route, counted: counted }));
+  listRefusals(): readonly Refusal[] {
+    return this.refusals;
   }
 
   /**
