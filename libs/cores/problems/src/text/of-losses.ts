@@ -2,7 +2,7 @@
 import type { CountedError } from '@muster/contracts';
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
 import { formatTargetSummary } from '@muster/report-texts';
-import { ALL_ROUTES, formatWork, NEARLY_ALL } from '@muster/reports';
+import { formatWork, NEARLY_ALL } from '@muster/reports';
 import { isAnyBlindTo } from '../input/observation.js';
 import { areMasked, findRefusals } from '../links/refusals.js';
 import {
@@ -102,7 +102,7 @@ export const wordRejection: Wording<'rejected'> = (cause, context) => {
     ),
     advice: joinSentences(error && 'Start from the error in the details.', advice),
   };
-  const work = { name: isStray ? ALL_ROUTES : leading.route, outcome: 'rejected' } as const;
+  const work = { name: leading.route, outcome: 'rejected' } as const;
   return mentionRelease(words, service, { work, sinceUnixMs: leading.sinceUnixMs }, facts);
 };
 

@@ -3,7 +3,7 @@ import type { Beat, Results } from '@muster/contracts';
 import { compareShares, computeTallyShare, type Tally } from '../learning/chance.js';
 import { addFading, computeKeptShare } from '../learning/fading-sum.js';
 import { WINDOW_MS } from '../ledger/window.js';
-import { CLEAR_SHARE, CONFIRMS_FROM, OPENING_MS, PERIOD } from '../policy/index.js';
+import { CLEAR_SHARE, CONFIRMS_FROM, OPENING_MS, ORDINARY_SHARE, PERIOD } from '../policy/index.js';
 import { computeAgeMs } from './starts.js';
 import { ALL_ROUTES } from './version-test.js';
 
@@ -106,7 +106,10 @@ export class ReleaseRecord {
     const oldTotal = read(oldHistory.total);
     const measureRise = (tally: Tally): number => computeTallyShare(tally) - computeTallyShare(oldTotal);
     if (isClearlyAbove(oldEnd, oldTotal) && measureRise(oldEnd) >= CLEAR_SHARE * measureRise(total)) return 'not-worse';
-    const didOldEndWell = measureRise(oldEnd) < CLEAR_SHARE * measureRise(total) && isClearlyAbove(total, oldEnd);
+    const didOldEndWell = measureRise(oldEnd) < ORDINARY_SHARE * measureRise(total) && isClearlyAbove(total, oldEnd);
+    // The last histogram of a route may be seconds old, whereas every heartbeat has the totals.
+    const ofAll = old.histories.get(ALL_ROUTES);
+    if (ofAll && isClearlyAbove(read(ofAll.recent), read(ofAll.total))) return 'unknown';
     return didOldEndWell && isClearlyAbove(read(history.marks[0]), oldTotal) ? 'worse' : 'unknown';
   }
 

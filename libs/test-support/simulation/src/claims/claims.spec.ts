@@ -1,9 +1,12 @@
 /** Fixed seeds, most of which once broke a property. `npm run simulate -- claims` plays any number. */
 import { simulateClaims } from './simulate-claims.js';
 
-test.each([12, 22, 26, 44, 68])('a bystander changes no blame and draws no rollback, with seed %i', (seed) => {
-  expect(simulateClaims({ seed })).toMatchObject({ violations: [], counts: { bystander: 1 } });
-});
+test.each([12, 26, 44, 700_048, 700_104])(
+  'a bystander changes no blame and draws no rollback, with seed %i',
+  (seed) => {
+    expect(simulateClaims({ seed })).toMatchObject({ violations: [], counts: { bystander: 1 } });
+  },
+);
 
 test.each([7, 27, 59])('a leader that has lost records claims no more, with seed %i', (seed) => {
   expect(simulateClaims({ seed })).toMatchObject({ violations: [], counts: { forgetting: 1 } });
