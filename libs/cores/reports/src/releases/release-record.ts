@@ -36,6 +36,7 @@ interface Increment extends Record<'untimed' | 'failed' | 'redirected' | 'refuse
 
 type Counts = Record<'count' | 'failed' | 'rejected', number>;
 
+type Read = (counts: Counts) => Tally;
 type Mark = Counts & { ageMs: number };
 
 interface History {
@@ -86,8 +87,7 @@ export class ReleaseRecord {
 
   /** The result is `unknown` if either release lacks a record of this work, or if chance explains the figures. */
   compare(old: ReleaseRecord, { name, outcome, isCountedLate, isSideBySide }: Work): Comparison {
-    const handles = ({ subscriptions }: ReleaseRecord): boolean => subscriptions.includes(name.replace(/^.*\//, ''));
-    if (outcome === 'unhandled') return this.subscriptions && handles(old) && !handles(this) ? 'worse' : 'unknown';
+    if (outcome === 'unhandled') return this.hasDropped(name, old) ? 'worse' : 'unknown';
     const [history, oldHistory] = [this.histories.get(name), old.histories.get(name)];
     if (history === undefined) return 'unknown';
     if (outcome === 'unstarted') return 'not-worse';
@@ -103,14 +103,12 @@ export class ReleaseRecord {
     if (hasDoneWell) return isOldWorking ? 'unknown' : 'not-worse';
     if (oldHistory === undefined) return 'unknown';
 
-    const oldTotal = read(oldHistory.total);
-    const measureRise = (tally: Tally): number => computeTallyShare(tally) - computeTallyShare(oldTotal);
-    if (isClearlyAbove(oldEnd, oldTotal) && measureRise(oldEnd) >= CLEAR_SHARE * measureRise(total)) return 'not-worse';
-    const didOldEndWell = measureRise(oldEnd) < ORDINARY_SHARE * measureRise(total) && isClearlyAbove(total, oldEnd);
-    // The last histogram of a route may be seconds old, whereas every heartbeat has the totals.
-    const ofAll = old.histories.get(ALL_ROUTES);
-    if (ofAll && isClearlyAbove(read(ofAll.recent), read(ofAll.total))) return 'unknown';
-    return didOldEndWell && isClearlyAbove(read(history.marks[0]), oldTotal) ? 'worse' : 'unknown';
+    return compareStartWithEnd(history, oldHistory, old.histories.get(ALL_ROUTES), read);
+  }
+
+  private hasDropped(url: string, old: ReleaseRecord): boolean {
+    const digest = url.replace(/^.*\//, '');
+    return this.subscriptions !== '' && old.subscriptions.includes(digest) && !this.subscriptions.includes(digest);
   }
 
   private begin(name: string, firstAtMs: number): History | undefined {
@@ -133,4 +131,15 @@ function addToHistory(history: History, counts: Counts, nowMs: number): void {
   const ageMs = nowMs - history.firstAtMs;
   if (isStillWell || ageMs <= OPENING_MS) Object.assign(last, total).ageMs = ageMs;
   else if (marks.length === 1 || total.count >= 2 * last.count) marks.push({ ...total, ageMs });
+}
+
+function compareStartWithEnd(history: History, old: History, ofAll: History | undefined, read: Read): Comparison {
+  const [total, oldEnd] = [read(history.total), read(old.recent)];
+  const oldTotal = read(old.total);
+  const measureRise = (tally: Tally): number => computeTallyShare(tally) - computeTallyShare(oldTotal);
+  if (isClearlyAbove(oldEnd, oldTotal) && measureRise(oldEnd) >= CLEAR_SHARE * measureRise(total)) return 'not-worse';
+  const didOldEndWell = measureRise(oldEnd) < ORDINARY_SHARE * measureRise(total) && isClearlyAbove(total, oldEnd);
+  // The last histogram of a route may be seconds old, whereas every heartbeat has the totals.
+  if (ofAll && isClearlyAbove(read(ofAll.recent), read(ofAll.total))) return 'unknown';
+  return didOldEndWell && isClearlyAbove(read(history.marks[0]), oldTotal) ? 'worse' : 'unknown';
 }
