@@ -18,7 +18,7 @@ const restore = (service: string, nowMs: number): void =>
   baselines.restore({ service, learnedMs: 0, load: noTotals(), series: [], flows: FLOWS }, nowMs);
 
 /** Any heartbeat starts a sweep. This one carries no measurements, so it adds no service. */
-const sweepAt = (nowMs: number): void =>
+const sweepAt = (nowMs: number) =>
   baselines.take({ nodeId: 'other-1', incarnation: 1, service: 'other', tags: {} } as Beat, 0, nowMs);
 
 test('a restored service without series keeps its flows for as long as a series is kept', () => {

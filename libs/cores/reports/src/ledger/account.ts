@@ -114,10 +114,12 @@ export abstract class Account<S extends Step> {
   /** Opens the loss that distinct clients have shown, with all work since their number began to rise. */
   protected openFor(sinceRise: S): void {
     this.held = { ...sinceRise };
-    if (sinceRise.ms > this.plateau.total.ms) this.plateau.restart(sinceRise);
+    // A short plateau may be a single visit, or the pause after one. But a loss that goes on at a lower share has fallen.
+    const hasFallen = !this.isPaused && this.measureShare(this.plateau.total) < this.measureShare(sinceRise);
+    if (sinceRise.ms > this.plateau.total.ms && !hasFallen) this.plateau.restart(sinceRise);
     // Clients come in visits, so the loss is over only once several of them would have come.
     this.endingPauseMs = (STOPPED.missing * sinceRise.ms) / (this.clients?.takeRiseAsLoss() ?? Infinity);
-    this.share = this.measureShare(sinceRise);
+    this.share = this.measureShare(hasFallen ? this.plateau.total : sinceRise);
     this.countToll(this.held);
     this.open(this.held);
   }

@@ -151,8 +151,8 @@ export class FailedWork extends Account<Period> {
   get hasStoppedFailing(): boolean {
     const { held, sinceFailureCount: good } = this;
     if (held === undefined) return good >= STOPPED.missing;
-    if (this.plateau.isAftermath) return true;
     // Members say at once when work last failed, and only in turns what has succeeded since.
+    if (this.plateau.isAftermath && this.sinceFailureMs + WINDOW_MS / 2 >= this.plateau.total.ms) return true;
     const byTime = good > 0 && computeTallyShare(held) >= ORDINARY_SHARE ? this.sinceFailureMs / held.ms : 0;
     return held.failed * Math.max(byTime, good / Math.max(1, held.count - good)) >= STOPPED.missing;
   }

@@ -222,14 +222,15 @@ export class GoodWork implements Sibling, RejectionRules, Circumstances<Answers>
   /**
    * Requests that reached no route count against this one only with evidence that they were meant for it: their paths
    * begin like its own, or a process that may lack the route has started just before. A start is weak evidence,
-   * because teams release daily, so more visits must then be missing than chance explains. Otherwise the route is only idle.
+   * because teams release daily, so more visits must be missing since then than chance explains. Otherwise the route is only idle.
    */
   private isReplacedByStrays({ ms }: Readonly<Arrivals>): boolean {
     const { sinceStartMs = Infinity } = this.company ?? {};
     const mayBeRemoved = sinceStartMs <= ms + SINCE_START_MS && sinceStartMs < this.watchedMs && ms <= PLATEAU.ms;
     const { gap, usual } = this;
     const [added, expected] = [this.countAddedStrays(), usual.expectGood(ms)];
-    const hasVanishedAtStart = mayBeRemoved && usual.haveVisitsVanished(usual.countGood(gap), expected);
+    const sinceStart = usual.expectGood(Math.min(ms, sinceStartMs));
+    const hasVanishedAtStart = mayBeRemoved && usual.haveVisitsVanished(usual.countGood(gap), sinceStart);
     if (gap.onOwnPath < gap.stray / 2 && !hasVanishedAtStart) return false;
     // Strays that far outnumber the requests of this route must come from some other traffic.
     const isAboutAsMany = added >= Math.max(PLATEAU.least, expected / 2) && !isFarBelow(expected, added);

@@ -60,7 +60,7 @@ export class Ledger implements FailureRules {
       failures: this.failures.stored,
       answers: usual && { ...usual.counts },
       steadiness: steadiness && { ...steadiness },
-      visitSize: usual?.visits.variance,
+      visitSize: usual?.visits.variance === 1 ? undefined : usual?.visits.variance,
       clients: failed && refused && { failed: { ...failed.usual }, refused: { ...refused.usual } },
     };
   }

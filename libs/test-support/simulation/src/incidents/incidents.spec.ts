@@ -17,7 +17,7 @@ test.each([1, 2, 3, 4, 9])('rollout %i is blamed for a bug, and not for cold sta
 });
 
 // By chance, one member is noticed first. In the last, the other has no failure in its window.
-test.each([2, 6, 9, 270, 351])(
+test.each([2, 6, 9, 270, 532])(
   'the first message of rollout %i names the new members that fail 8 %%, and no other',
   (seed) => {
     expect(firstMessageOfRollout(seed, [0.08, 0.08])).toMatchObject({

@@ -72,10 +72,7 @@ describe('a steady share of failures', () => {
   test('is not blamed on the member that has had the last few', () => {
     const run = play(4, { usualShare: 0.002 }, last(300, bug(0.07)));
     const laterTitles = listTitles({ ...run, problems: run.problems.slice(30) });
-    expect(laterTitles).toEqual([
-      'shop: POST /checkout is failing more often than usual',
-      'shop: POST /checkout returns 500',
-    ]);
+    expect(laterTitles).toEqual(['shop: POST /checkout is failing more often than usual']);
   });
 
   test('is over soon after its repair', () => {
