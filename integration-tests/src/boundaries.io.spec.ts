@@ -17,7 +17,7 @@ const { findUnreadable } = await tool<{
 
 const parsed = (code: string): object => ts.createSourceFile('file.ts', code, ts.ScriptTarget.Latest, true);
 const REPORT_TEXTS = textExportsOf(
-  parsed("export { headlineOf } from './text/targets.js'; export { sumOf } from './failing.js';"),
+  parsed("export { formatLastWords } from './processes/last-words.js'; export { sumOf } from './failing.js';"),
 );
 const faultsIn = (file: string, code: string): object[] =>
   diagnosisFaultsIn(`libs/cores/problems/src/${file}`, parsed(`// The code is in line 2.\n${code}`), REPORT_TEXTS);
@@ -31,7 +31,8 @@ test.each([
   ['links/a.ts', "const text = 'It does not answer';", 'sentences are built'],
   ['state/a.ts', 'const text = `${name} fails`;', 'sentences are built'],
   ['step/a.ts', "import { formatCount as count } from '@muster/explain';", "'formatCount'"],
-  ['links/a.ts', "import { headlineOf, sumOf } from '@muster/reports';", "'headlineOf'"],
+  ['links/a.ts', "import { formatLastWords, sumOf } from '@muster/reports';", "'formatLastWords'"],
+  ['links/a.ts', "import { headlineOf } from '@muster/report-texts';", "'headlineOf'"],
   ['links/a.ts', "import * as reports from '@muster/reports';", "'*'"],
   ['links/a.ts', 'member?.reason.includes(name);', "read 'reason'"],
   ['incidents/a.ts', "one['title'] === other;", "read 'title'"],
