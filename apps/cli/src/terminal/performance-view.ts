@@ -19,12 +19,15 @@ import type { Terminal } from './terminal.js';
 const SHOWN_MAX = { rows: 10, operations: 5, errors: 5 };
 
 export function performanceLines(terminal: Terminal, performance: Performance, minutes: number): string[] {
-  const { total, rows, calls, operations = [], errors, lastRollout, unobserved, untilUnixMs } = performance;
+  const { total, rows, calls, operations = [], errors, lastRollout, unobserved, uncounted, untilUnixMs } = performance;
   const ago = (unixMs: number): string => `${formatSeconds(untilUnixMs - unixMs)} ago`;
   const list = (title: string, texts: readonly string[]): string[] =>
     texts.length === 0 ? [] : ['', title, ...texts.flatMap((text) => indented(terminal, text))];
+  const sum = { ...total, name: uncounted === undefined ? 'all work' : 'counted work' };
+  const caveat = uncounted === undefined ? [] : ['', ...wrap(printable(uncounted), terminal.columns ?? Infinity)];
   return [
-    ...tableLines(terminal, `LAST ${minutes} MIN`, rows.length > 1 ? [{ ...total, name: 'all work' }, ...rows] : rows),
+    ...caveat.map((line) => line && terminal.colours.yellow(line)),
+    ...tableLines(terminal, `LAST ${minutes} MIN`, rows.length > 1 ? [sum, ...rows] : rows),
     ...tableLines(terminal, 'ITS CALLS', calls, operations),
     ...operationLines(terminal, operations.slice(0, SHOWN_MAX.operations)),
     ...(lastRollout === null

@@ -177,6 +177,7 @@ const usual: Beat = {
   hasIgnoredStop: true,
   runtime: { name: 'python', version: '3.13.1' },
   observes: ['work', 'calls'],
+  uncounted: [{ kind: 'package', name: 'socket.io' }],
   environment: { node: '24.1.0', libraries: 'pg@8.1.0', unobserved: 'jobs', variables: 'A B+', isTruncated: true },
   nearLimits: [{ resource: 'heap', used: 9, limit: 10 }],
 };

@@ -45,6 +45,7 @@ export function readBeat(json: unknown): Beat | null {
     environment,
     runtime,
     observes,
+    uncounted,
   } = json;
   if (!(v === 1)) return null;
   if (!(isText(nodeId, 0, Infinity) && NODE_ID.test(nodeId))) return null;
@@ -88,6 +89,8 @@ export function readBeat(json: unknown): Beat | null {
   const observesRead =
     observes === undefined ? undefined : readList(observes, 32, (one) => (isText(one, 1, 32) ? one : null));
   if (observesRead === null) return null;
+  const uncountedRead = uncounted === undefined ? undefined : readList(uncounted, 8, readUncountedItem);
+  if (uncountedRead === null) return null;
   const result: Beat = {
     v,
     nodeId,
@@ -118,6 +121,16 @@ export function readBeat(json: unknown): Beat | null {
   if (environmentRead !== undefined) result.environment = environmentRead;
   if (runtimeRead !== undefined) result.runtime = runtimeRead;
   if (observesRead !== undefined) result.observes = observesRead;
+  if (uncountedRead !== undefined) result.uncounted = uncountedRead;
+  return result;
+}
+
+function readUncountedItem(json: unknown): NonNullable<Beat['uncounted']>[number] | null {
+  if (!isFields(json)) return null;
+  const { kind, name } = json;
+  if (!isText(kind, 1, 32)) return null;
+  if (!isText(name, 1, 100)) return null;
+  const result: NonNullable<Beat['uncounted']>[number] = { kind, name };
   return result;
 }
 

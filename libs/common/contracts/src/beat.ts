@@ -22,7 +22,7 @@ import {
   zoneSchema,
 } from './identity.js';
 import { JOB_REPORTS_MAX, jobReportSchema } from './jobs.js';
-import { observesSchema, runtimeSchema } from './observation.js';
+import { observesSchema, runtimeSchema, UNCOUNTED_MAX, uncountedSchema } from './observation.js';
 import { peersSchema } from './peers.js';
 import { hotFunctionSchema, threadPoolSchema } from './strain.js';
 import { topicFlowsSchema } from './topic-flows.js';
@@ -217,5 +217,7 @@ export const beatSchema = z.object({
   runtime: runtimeSchema.optional(),
   /** The kinds of evidence that the sender observes. If a kind is not listed, the lack of such evidence proves nothing. */
   observes: observesSchema.optional(),
+  /** The work that is missing from the counts. It is sent together with `observes`. Absent beside that: none is known. */
+  uncounted: z.array(uncountedSchema).max(UNCOUNTED_MAX).optional(),
 });
 export type Beat = z.infer<typeof beatSchema>;

@@ -314,7 +314,13 @@ export {
 export { decodeSmallBeat, isSmallBeat, type SmallBeat, smallBeatSchema } from './small-beat.js';
 export * from './dependencies.js';
 export * from './environment.js';
-export type { EvidenceKind, Runtime } from './observation.js';
+export {
+  type EvidenceKind,
+  type Runtime,
+  type Uncounted,
+  UNCOUNTED_MAX,
+  UNCOUNTED_NAME_LENGTH_MAX,
+} from './observation.js';
 export * from './assignments.js';
 export * from './backlogs.js';
 export * from './error-counts.js';

@@ -43,3 +43,18 @@ export type EvidenceKind =
 
 /** Each entry is an `EvidenceKind`. */
 export const observesSchema = z.array(z.string().min(1).max(32)).max(32);
+
+export const UNCOUNTED_MAX = 8;
+export const UNCOUNTED_NAME_LENGTH_MAX = 100;
+
+/** Work that the process does, or may do, and that is missing from its counts. */
+export const uncountedSchema = z.object({
+  /**
+   * `package`: it has loaded a server or worker library that is not observed. `spans`: it exports spans of work that
+   * are not counted. `sampled`: only a sample of its work is counted. More may be added.
+   */
+  kind: z.string().min(1).max(32),
+  /** The package, the instrumentation that makes the spans, or who samples, such as `its callers`. */
+  name: z.string().min(1).max(UNCOUNTED_NAME_LENGTH_MAX),
+});
+export type Uncounted = z.infer<typeof uncountedSchema>;

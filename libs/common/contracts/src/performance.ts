@@ -144,5 +144,7 @@ export const performanceSchema = z.object({
   lastRollout: rolloutComparisonSchema.nullable(),
   /** Sentences on what these figures lack now. */
   unobserved: z.array(z.string()),
+  /** A sentence on the work that is missing from all these figures. Show it beside them. Absent: none is known. */
+  uncounted: z.string().optional(),
 });
 export type Performance = z.infer<typeof performanceSchema>;

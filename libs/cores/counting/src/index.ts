@@ -27,6 +27,7 @@ export {
   isWaitingUrl,
 } from './protocols.js';
 export type { Sight } from './sight.js';
+export { nameUncounted } from './uncounted.js';
 export { type Evidence, findAwaitedTarget, findOrigin, type Origin } from './work/blame.js';
 export { CountedWork } from './work/counted-work.js';
 export { FAILURE_KEPT_MS, type RouteTable } from './work/route-table.js';

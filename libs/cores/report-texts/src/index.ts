@@ -26,4 +26,4 @@ export {
   formatTargetSummary,
 } from './targets.js';
 export { dependenciesOf } from './target-view.js';
-export { describeDependencyGaps, describeServiceGaps } from './unobserved.js';
+export { describeDependencyGaps, describeServiceGaps, describeUncountedWork } from './unobserved.js';

@@ -3,6 +3,7 @@
  * the agents cannot observe.
  */
 import type { EvidenceKind } from '@muster/contracts';
+import { nameUncounted } from '@muster/counting';
 import { formatNames, isServing, plain } from '@muster/explain';
 import { buildDependencyKey, type Member, formatTargetName, type Totals, type ReportsView } from '@muster/reports';
 
@@ -13,6 +14,7 @@ interface RouteFigures {
 }
 
 const LIBRARIES_MAX = 20;
+const UNCOUNTED_SHOWN_MAX = 8;
 
 /** Each sentence says what is missing if members count their work, but do not observe that kind of evidence. */
 const GAPS: Readonly<Record<Exclude<EvidenceKind, 'work'>, (names: string) => string>> = {
@@ -57,6 +59,16 @@ function describeDeclaredGaps(members: readonly Member[], reports: ReportsView):
       buildSentence,
     );
   });
+}
+
+/** Says which work is missing from all figures of a service. Returns undefined if its members know of none. */
+export function describeUncountedWork(members: readonly Member[], reports: ReportsView): string | undefined {
+  const uncounted = members
+    .filter(isServing)
+    .flatMap((member) => reports.findReport(member)?.observation.uncounted ?? []);
+  const phrases = [...new Set(uncounted.map((work) => plain(nameUncounted(work))))].slice(0, UNCOUNTED_SHOWN_MAX);
+  if (phrases.length === 0) return undefined;
+  return `Muster cannot see ${phrases.join(', or ')}. The figures leave that work out, and it may fail unnoticed.`;
 }
 
 export function describeServiceGaps(

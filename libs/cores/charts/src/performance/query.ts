@@ -3,7 +3,7 @@
  * slot that they read, so that the caller can let other work run during a long query.
  */
 import type { ErrorKind, Performance, PerformanceRow } from '@muster/contracts';
-import { describeDependencyGaps, describeServiceGaps } from '@muster/report-texts';
+import { describeDependencyGaps, describeServiceGaps, describeUncountedWork } from '@muster/report-texts';
 import {
   createResolver,
   formatTargetName,
@@ -101,7 +101,7 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
     errors: listErrorsInRange(errors, chart),
     rollouts: rollouts.filter(({ atUnixMs }) => atUnixMs >= chart.fromUnixMs && atUnixMs < untilUnixMs),
     lastRollout: lastRollout === undefined ? null : yield* compareVersions(series, key, lastRollout),
-    unobserved: describeGaps(subject, figures, facts),
+    ...describeGaps(subject, figures, facts),
   };
 }
 
@@ -207,11 +207,16 @@ function buildRows(parts: readonly RowPart[], seconds: number, labelTarget: Labe
     .slice(0, ROWS_MAX);
 }
 
-function describeGaps(subject: Subject, figures: SubjectFigures, { members, reports }: PerformanceFacts): string[] {
-  if (!subject.isService) return describeDependencyGaps(subject.key, members, reports);
+function describeGaps(
+  subject: Subject,
+  figures: SubjectFigures,
+  { members, reports }: PerformanceFacts,
+): Pick<Performance, 'unobserved' | 'uncounted'> {
+  if (!subject.isService) return { unobserved: describeDependencyGaps(subject.key, members, reports) };
   const serviceMembers = members.filter(({ service }) => service === subject.id);
   const routes = new Map([...figures.sumsByCellName].filter(([route]) => route !== UNKNOWN_PATHS));
-  return describeServiceGaps(serviceMembers, reports, routes);
+  const uncounted = describeUncountedWork(serviceMembers, reports);
+  return { unobserved: describeServiceGaps(serviceMembers, reports, routes), ...(uncounted && { uncounted }) };
 }
 
 const listErrorsInRange = (errors: readonly ErrorKind[], { fromUnixMs, untilUnixMs }: Range): ErrorKind[] =>

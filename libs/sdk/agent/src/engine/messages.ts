@@ -16,7 +16,7 @@ export interface MainFacts {
   readonly faulted?: Beat['faulted'];
   readonly results?: Beat['results'];
   readonly environment?: Beat['environment'];
-  readonly declaration?: Pick<Beat, 'runtime' | 'observes'> | undefined;
+  readonly declaration?: Pick<Beat, 'runtime' | 'observes' | 'uncounted'> | undefined;
   /** A program that is observed by its spans reports its version here, because it joins before its first span. */
   readonly release?: string | undefined;
   readonly nearLimits?: Beat['nearLimits'];

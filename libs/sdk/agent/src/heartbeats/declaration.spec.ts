@@ -24,3 +24,9 @@ test('an agent that stands for another program declares the runtime of that prog
   const runtime = { name: 'python' };
   expect(declareObservation({ vitalsOf: 7, runtime }, {})).toEqual({ runtime, observes: [] });
 });
+
+test('work that a program does not count is declared within the limits of a heartbeat', () => {
+  const uncounted = ['', ...'abcdefghij'].map((letter) => ({ kind: 'spans', name: letter.repeat(200) }));
+  const declared = declareObservation({ vitalsOf: 7 }, {}, { runtime: undefined, observes: ['work'], uncounted });
+  expect(declared?.uncounted).toEqual([...'abcdefgh'].map((letter) => ({ kind: 'spans', name: letter.repeat(100) })));
+});

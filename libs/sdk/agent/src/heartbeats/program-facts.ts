@@ -1,5 +1,5 @@
 /** Lets `muster run` supply the results of a program that it observes from outside, such as by its spans. */
-import type { EvidenceKind, Results, Runtime } from '@muster/contracts';
+import type { EvidenceKind, Results, Runtime, Uncounted } from '@muster/contracts';
 import type { AgentOptions } from '../options/options.js';
 
 /** Holds what is known about the program for one heartbeat. */
@@ -8,6 +8,8 @@ export interface ProgramFacts {
   /** The share of requests that has failed since the last heartbeat. */
   readonly errorRate: number;
   readonly observes: EvidenceKind[];
+  /** The work that is known to be missing from the results. */
+  readonly uncounted?: readonly Uncounted[] | undefined;
   readonly runtime: Runtime | undefined;
   /** The program's version. The tag `version` takes precedence. */
   readonly release: string | undefined;

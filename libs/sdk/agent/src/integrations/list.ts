@@ -1,4 +1,5 @@
 /** Lists all integrations, and decides when each of them is installed. */
+import { nameUncounted } from '@muster/counting';
 import { isEnabled } from '../hooks/disabled.js';
 import { safely, type Undo } from '../hooks/guards.js';
 import { CallTable } from '../observe/call-table.js';
@@ -17,7 +18,7 @@ import { observeSockets } from './net.js';
 import { next } from './next.js';
 import { QUEUES } from './queues.js';
 import { observeFetch } from './undici.js';
-import { findImportedLibraries, unobservedLibraries } from './unobserved.js';
+import { findImportedLibraries, listUncountedWork, unobservedLibraries } from './unobserved.js';
 
 const FRAMEWORKS = [express, fastify, koa, next];
 export const INTEGRATIONS = [...FRAMEWORKS, ...DRIVERS, ...QUEUES];
@@ -56,6 +57,6 @@ export const foundLibraries = (): Record<'patched' | 'unsupported' | 'unobserved
   patched: [...INTEGRATIONS.map(({ module }) => module), '@platformatic/kafka'].filter((name) =>
     libraries.patched.has(name),
   ),
-  unobserved: unobservedLibraries(),
+  unobserved: [...listUncountedWork().map(nameUncounted), ...unobservedLibraries()],
   unsupported: [...libraries.unsupported],
 });

@@ -3,23 +3,22 @@
  * is recognised by its frames in the stack when it connects or listens.
  */
 import { Server, Socket } from 'node:net';
+import type { Uncounted } from '@muster/contracts';
 import { before, fieldsOf } from '../hooks/guards.js';
 import { loadedFiles } from '../hooks/libraries.js';
 import { declaredPackages } from '../hooks/manifests.js';
 import { unreadLoggers } from './unread-loggers.js';
 
-/** Lists the packages without an integration, grouped by what the agent cannot see of them. */
-const PACKAGES = {
-  calls: 'mysql postgres tedious oracledb cassandra-driver mqtt nats @nats-io/transport-node node-rdkafka',
-  jobs: 'agenda bee-queue pg-boss graphile-worker',
-  'routes and errors': '@hapi/hapi @hono/node-server restify polka',
-};
-const MISSED = new Map(
-  Object.entries(PACKAGES).flatMap(([what, names]) =>
-    names.split(' ').map((name) => [name, `the ${what} of the package ${name}`]),
-  ),
+/** Maps the packages without an integration to what the agent cannot see of them. */
+const PACKAGES = new Map(
+  Object.entries({
+    calls: 'mysql postgres tedious oracledb cassandra-driver mqtt nats @nats-io/transport-node node-rdkafka',
+    'routes and errors': '@hapi/hapi @hono/node-server restify polka',
+    work: `agenda bee-queue pg-boss graphile-worker sqs-consumer @temporalio/worker node-resque socket.io uWebSockets.js
+      @connectrpc/connect-node`,
+  }).flatMap(([what, names]) => names.split(/\s+/).map((name) => [name, what])),
 );
-const FOLDER = new RegExp(`/node_modules/(${[...MISSED.keys()].join('|')})/`.replaceAll('/', String.raw`[/\\]`));
+const FOLDER = new RegExp(`/node_modules/(${[...PACKAGES.keys()].join('|')})/`.replaceAll('/', String.raw`[/\\]`));
 /** Before version 7, Prisma connects from a native engine, unless it is given a driver adapter. */
 const PRISMA_ENGINE = /[/\\]runtime[/\\](?:library|binary)\.js$/;
 const PRISMA_ENGINES = 'PrismaLibraryEngineCache';
@@ -31,11 +30,11 @@ const READ_MAX = { ports: 32, stacks: 50 };
 const NOTED_MAX = { entries: 8, length: 120 };
 
 const noted = new Set<string>();
+const counted = new Set<string>();
 const onStacks = new Set<string>();
 const stacksByPort = new Map<unknown, number>();
 
-const missedIn = (text: string): string[] =>
-  [MISSED.get(FOLDER.exec(text)?.[1]?.replace('\\', '/') ?? '') ?? []].flat();
+const packageIn = (text: string): string[] => [FOLDER.exec(text)?.[1]?.replace('\\', '/') ?? []].flat();
 
 /**
  * Looks for unobserved libraries in the stack. Only the first stacks for each port are read, because a stack is
@@ -47,7 +46,7 @@ function readStack(_: unknown, { 0: first }: unknown[]): void {
   const count = stacksByPort.get(port) ?? 0;
   if (count === 0 ? stacksByPort.size >= READ_MAX.ports : count >= READ_MAX.stacks) return;
   stacksByPort.set(port, count + 1);
-  for (const missed of missedIn(String(new Error('stack').stack))) onStacks.add(missed);
+  for (const name of packageIn(String(new Error('stack').stack))) onStacks.add(name);
 }
 
 export function findImportedLibraries(): void {
@@ -74,11 +73,26 @@ function hasPrismaWithoutAdapter(files: readonly string[]): boolean {
   return hasEngine && ![...files, ...declaredPackages()].some((name) => PRISMA_ADAPTER.test(name));
 }
 
-/** Lists all that the agent cannot observe in this process, in phrases such as `the calls of the package mqtt`. */
+/** Notes that the work of a package is counted after all, because it reaches the program through an observed framework. */
+export const noteCounted = (name: string): void => void counted.add(name);
+
+const findPackages = (files: readonly string[]): string[] =>
+  [...new Set([...onStacks, ...files.flatMap(packageIn)])].sort();
+
+/** Lists the servers and workers in this process whose work the agent does not count. */
+export const listUncountedWork = (): Uncounted[] =>
+  findPackages(loadedFiles())
+    .filter((name) => PACKAGES.get(name) === 'work' && !counted.has(name))
+    .map((name) => ({ kind: 'package', name }));
+
+/** Lists what else the agent cannot observe in this process, in phrases such as `the calls of the package mqtt`. */
 export function unobservedLibraries(): string[] {
   const files = loadedFiles();
   return [
-    ...new Set([...noted, ...onStacks, ...files.filter((file) => FOLDER.test(file)).flatMap(missedIn)]),
+    ...noted,
+    ...findPackages(files)
+      .filter((name) => PACKAGES.get(name) !== 'work')
+      .map((name) => `the ${PACKAGES.get(name)} of the package ${name}`),
     ...(hasPrismaWithoutAdapter(files) ? ['the calls of Prisma without a driver adapter'] : []),
     ...unreadLoggers().map((logger) => `the errors logged with ${logger}`),
   ].sort();
