@@ -7,7 +7,8 @@ const MARK = '; last words: ';
 /** The limit in `memberRecordSchema`. */
 const REASON_LENGTH_MAX = 512;
 
-export const NO_LAST_WORDS = 'It reported no exit reason, which is typical of a kill by a signal such as SIGKILL.';
+export const NO_LAST_WORDS =
+  'No exit reason has reached Muster, which is typical of a kill by a signal such as SIGKILL.';
 
 export function withLastWords(reason: string, lastWords: string): string {
   const text = reason + MARK + lastWords;

@@ -96,12 +96,12 @@ const verdicts: ReadonlyArray<readonly [string, Why, string]> = [
   [
     'ended',
     why({ status: 'DOWN', reason: gone }),
-    'Its process has ended: its host is up and refuses connections. It reported no exit reason, which is typical of a kill by a signal such as SIGKILL.',
+    'Its process has ended: its host is up and refuses connections. No exit reason has reached Muster, which is typical of a kill by a signal such as SIGKILL.',
   ],
   [
     'ended, and damped',
     why({ status: 'DOWN', reason: gone, marks: ['damped'] }),
-    'Its process has ended: its host is up and refuses connections. It reported no exit reason, which is typical of a kill by a signal such as SIGKILL. It is flapping: it failed several times in a short while. Until it has been steady for some time, it gets requests only if no other member can take them.',
+    'Its process has ended: its host is up and refuses connections. No exit reason has reached Muster, which is typical of a kill by a signal such as SIGKILL. It is flapping: it failed several times in a short while. Until it has been steady for some time, it gets requests only if no other member can take them.',
   ],
   [
     'evicted after an older verdict',

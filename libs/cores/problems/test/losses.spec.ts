@@ -86,7 +86,7 @@ test('the next crash does not inherit the OOM kill', () => {
   answer({ reason: 'OOMKilled' });
   world.set('shop-1', 'DOWN', CRASH);
   answer({ reason: 'OOMKilled' });
-  expect(world.open[0]?.reason).toMatch(/no exit reason.*Kubernetes reports: node n1/);
+  expect(world.open[0]?.reason).toMatch(/No exit reason.*Kubernetes reports: node n1/);
 });
 
 test.each([

@@ -134,3 +134,28 @@ test.each([
   world.run(15);
   expect(world.open[0]?.reason.includes('The cause is unknown')).toBe(isUnknown);
 });
+
+test('a release that proves to be worse after the first message is sent once more, with the advice to roll back', () => {
+  release('1.0.0', 90);
+  world.deploy('shop', '1.1.0');
+  // As long as only one member fails, that member may have a fault of its own.
+  world.change('shop', { ownFailure: ({ nodeId }) => (nodeId === 'shop-3' ? bug('TypeError') : undefined) });
+  world.run(12);
+  fail(30, 'TypeError');
+  expect(world.sent).toEqual(['opened service/shop', 'worsened service/shop']);
+  expect(world.told.map(({ advice }) => advice.startsWith('Roll shop back to 1.0.0.'))).toEqual([false, true]);
+  expect(describeOpen()).toContain('Roll shop back to 1.0.0.');
+});
+
+test('a release that is known to be worse from the first message on is sent once', () => {
+  release('1.0.0', 90);
+  release('1.1.0', 300, 'TypeError');
+  expect(world.told.map(({ advice }) => advice)).toEqual([expect.stringContaining('Roll shop back to 1.0.0.')]);
+});
+
+test('an outage that begins in the first minute of a quiet service stays critical', () => {
+  world.change('shop', { perSecond: 0.5 });
+  release('1.0.0', 8);
+  fail(300, 'TypeError');
+  expect(world.told.map(({ severity }) => severity)).toEqual(['critical']);
+});

@@ -23,7 +23,7 @@ test('a crash is sent once within 10 s, with its reason and advice, and closes w
       service: 'web',
       title: 'web-2 crashed',
       reason:
-        'Its process has ended: its host is up and refuses connections. It reported no exit reason, which is typical of a kill by a signal such as SIGKILL. 2 of 3 members of web are getting traffic.',
+        'Its process has ended: its host is up and refuses connections. No exit reason has reached Muster, which is typical of a kill by a signal such as SIGKILL. 2 of 3 members of web are getting traffic.',
       advice:
         "Restart it if that does not happen automatically. Check why it exited, in the pod's events, the container's exit code or the system journal. If it was removed on purpose: `muster forget web-2`",
       nodeIds: ['web-2'],

@@ -2,7 +2,6 @@
  * This file describes what differs between a process and an earlier process of the same service. Something that is
  * known for only one of the two processes is never reported as a difference.
  */
-import type * as Contracts from '@muster/contracts';
 import type { Environment } from '@muster/contracts';
 import { formatNames } from '@muster/explain';
 import { releaseIn } from '@muster/membership';
@@ -10,6 +9,7 @@ import {
   formatAddressName,
   isOtherRelease,
   type Change,
+  areAllCallsKnown,
   listAddressesOnlyIn,
   listReplacedAddresses,
 } from '@muster/reports';
@@ -18,15 +18,13 @@ const NAMED_MAX = 5;
 const SET_BY_PM2 = 'exec_interpreter';
 /** pm2 sets its own options as variables in lower case, and sets more of them at a reload than at a start. */
 const PM2_OPTION = /^(?!\w+_proxy$)[a-z]/;
-/** A process reports at most this many targets, so one that has reported them all may have called others too. */
-const CALL_TARGETS_MAX: typeof Contracts.CALL_TARGETS_MAX = 32;
 
 /**
  * Describes the targets that only the new process calls. A target that only the earlier process called is no difference
  * by itself, because the new process may not have needed that target yet.
  */
 export function describeTargetDifferences(change: Change): string[] {
-  if (change.before.calls === undefined || change.before.calls.length >= CALL_TARGETS_MAX) return [];
+  if (!areAllCallsKnown(change.before)) return [];
   const added = listAddressesOnlyIn(change.now, change.before);
   if (added.length === 0) return [];
   const replaced = added.flatMap((address) => listReplacedAddresses(address, change));

@@ -112,7 +112,7 @@ export type { CoverageFacts } from './partitions/coverage.js';
 export { estimateLostRate, type Gap, type TopicGap } from './partitions/group-coverage.js';
 export { computePercentileMs, createBuckets } from './processes/durations.js';
 export { countCallingMembers, isAnswered, listSucceedingServices } from './targets/target-state.js';
-export { listAddressesOnlyIn } from './releases/starts.js';
+export { areAllCallsKnown, listAddressesOnlyIn } from './releases/starts.js';
 export { addPodToLastWords } from './processes/last-words.js';
 export { DESTINATION } from './targets/addresses.js';
 export { formatHandled } from './processes/handled.js';

@@ -82,9 +82,13 @@ export const hasPartialCounts = (members: readonly Watched[], { reports }: WithR
   });
 
 /** True if members that send reports may have failing or hanging work or calls that those reports do not show. */
-export function mayHideTrouble(members: readonly Watched[], facts: WithReports): boolean {
+export function mayHideTrouble(
+  members: readonly Watched[],
+  facts: WithReports,
+  kinds = FAILING_OR_BLOCKED_WORK.kinds,
+): boolean {
   const reporting = members.filter((member) => facts.reports?.findReport(member) !== undefined);
-  const ofCompleteness: Sign = { ...FAILING_OR_BLOCKED_WORK, isIn: () => false };
+  const ofCompleteness: Sign = { ...FAILING_OR_BLOCKED_WORK, kinds, isIn: () => false };
   return reporting.length > 0 && lookFor(ofCompleteness, reporting, facts) === 'unknown';
 }
 

@@ -5,7 +5,12 @@
  */
 import { RISING_MS, UNFOLDING_MS } from '@muster/reports';
 import { isPage, rankSeverity } from '../severity/severity.js';
-import { buildCulpritConditionId, buildRepairConditionId, PAGING } from '../state/conditions.js';
+import {
+  buildCulpritConditionId,
+  buildReleaseConditionId,
+  buildRepairConditionId,
+  PAGING,
+} from '../state/conditions.js';
 import { hasSizeGrown, haveManyMoreGoneDown } from '../state/growth.js';
 import type { LastSent } from '../state/last-sent.js';
 import { findLeadingRepair, type Verdict } from '../state/verdict.js';
@@ -123,7 +128,7 @@ function haveRunningMembersFailed({ current: { fault, size }, lastSent }: Compar
 function isBetterExplained(comparison: Comparison): boolean {
   const { current, lastSent, msSinceSent, waitMs } = comparison;
   if (msSinceSent < waitMs || current.culprit === 'unknown' || current.fault === 'recovering') return false;
-  if (hasUnsentExplanation(comparison)) return true;
+  if (hasUnsentExplanation(comparison) || hasUnsentRelease(comparison)) return true;
   if (!lastSent.hasCause) return !isBlamedByDefault(current) || msSinceSent >= UNFOLDING_MS;
   if (isFirstExplanation(comparison) && !areAllErrorsKnown(comparison)) return true;
   return hasCulpritChanged(comparison);
@@ -134,6 +139,10 @@ function isBetterExplained(comparison: Comparison): boolean {
  */
 const hasUnsentExplanation = ({ current: { fault }, lastSent }: Comparison): boolean =>
   isExplanation(fault) && !lastSent.releasedFaults.some((sentFault) => sentFault === toReleasedFault(fault));
+
+/** True if a release has proven to be worse since the last message, which therefore could not advise a rollback. */
+const hasUnsentRelease = ({ current: { worseRelease }, lastSent }: Comparison): boolean =>
+  worseRelease !== undefined && !(buildReleaseConditionId(worseRelease) in lastSent.known);
 
 /**
  * True if a service is blamed only because no other cause was found. Such blame often changes while the measurements

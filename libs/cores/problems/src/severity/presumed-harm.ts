@@ -5,11 +5,12 @@
 import type { EvidenceKind } from '@muster/contracts';
 import { HANDFUL, listCallingServices } from '@muster/reports';
 import type { Facts } from '../input/facts.js';
-import { isAnyBlindTo } from '../input/observation.js';
+import { isAnyBlindTo, mayHideTrouble } from '../input/observation.js';
 import type { Cause, CauseOf, ZoneCause } from '../links/cause.js';
 import { getTraits } from '../links/traits.js';
 import { isOnlyWaiting } from '../links/waits.js';
 import { type CallsSymptom, filterByKind, isOf, type Symptom } from '../symptoms/symptom.js';
+import { isServing } from '../topology/members.js';
 import { type Context, isObserved, type Service } from '../topology/topology.js';
 import type { Harm } from './harm.js';
 import { assessLoss } from './observed-harm.js';
@@ -50,7 +51,7 @@ function mayHarmUnseen({ service, calls }: CallsSymptom, facts: Facts): boolean 
 /** A service is called unharmed, or merely slow, only if its members would have reported anything worse. */
 export function doubtHarmless(harm: Harm, { facts, topology }: Context): Harm {
   const service = harm.kind === 'none' || harm.kind === 'slow' ? topology.findServiceByKey(harm.key) : undefined;
-  if (!service || !isAnyBlindTo(service.expected, EVIDENCE_OF_HARM, facts)) return harm;
+  if (!service || !mayHideTrouble(service.expected.filter(isServing), facts, EVIDENCE_OF_HARM)) return harm;
   if (harm.kind === 'slow') return { ...harm, isPartlySeen: true };
   return { kind: 'not-known', key: harm.key, isPartlySeen: isObserved(service, facts) };
 }

@@ -16,7 +16,7 @@ import { isSymptomAmong, listSymptomIds } from './symptom-ids.js';
 
 /**
  * A condition is one statement about a problem that is tracked over time: that the problem is critical, needs a certain
- * repair, has a certain culprit, or shows a certain symptom.
+ * repair, has a certain culprit, came with a certain release, or shows a certain symptom.
  */
 export interface Condition {
   readonly id: string;
@@ -101,6 +101,7 @@ export const removeTrackingFields = ({
   recentShares: _recentShares,
   otherFaults: _otherFaults,
   culprit: _culprit,
+  worseRelease: _worseRelease,
   crashedKeys: _crashedKeys,
   lostShare: _lostShare,
   failureIds: _failureIds,
@@ -117,6 +118,7 @@ export const removeTrackingFields = ({
 export const buildRepairConditionId = (repair: Repair): string => `repair/${repair}`;
 export const isRepairCondition = (id: string): boolean => id.startsWith('repair/');
 export const buildCulpritConditionId = (culprit: Culprit): string => `culprit/${culprit}`;
+export const buildReleaseConditionId = (release: string): string => `release/${release}`;
 
 /** Returns the id of the condition that already tracks this symptom, or a new id if no condition tracks it yet. */
 export function chooseSymptomConditionId(symptom: ProblemSymptom, conditions: readonly Condition[]): string {
@@ -170,6 +172,7 @@ function collectSeenConditions(
     ...(isPage(problem.severity) ? [PAGING] : []),
     ...listRepairs(problem).map(buildRepairConditionId),
     buildCulpritConditionId(readCulprit(problem)),
+    ...(problem.worseRelease === undefined ? [] : [buildReleaseConditionId(problem.worseRelease)]),
   ];
   const seen = new Map<string, readonly string[]>(ids.map((id) => [id, []]));
   for (const symptom of problem.symptoms ?? []) {

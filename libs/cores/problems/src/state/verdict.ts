@@ -8,6 +8,7 @@ import { type Fault, isFault, type Repair, findRepair } from '../input/fault.js'
 import type { Culprit, Verdict as DiagnosisVerdict } from '../verdict/verdict.js';
 import {
   buildCulpritConditionId,
+  buildReleaseConditionId,
   buildRepairConditionId,
   chooseSymptomConditionId,
   computeLastingShare,
@@ -93,6 +94,7 @@ export function buildVerdict(problem: TrackedProblem, affected: Verdict['affecte
     repairs: listRepairs(problem),
     hasUnexplainedOther: otherFaults.some((fault) => fault !== 'recovering' && findRepair(fault) === undefined),
     culprit: readCulprit(problem),
+    worseRelease: problem.worseRelease,
     symptoms: symptoms.map((symptom) => ({
       conditionId: chooseSymptomConditionId(symptom, conditions),
       isOfRoutes: symptom.routeIds !== undefined,
@@ -115,10 +117,17 @@ function collectStandingConditions(problem: TrackedProblem, verdict: Omit<Verdic
 }
 
 /** Lists the ids of the conditions that a message about this verdict tells its receiver. */
-const listConditionIds = ({ severity, repairs, culprit, symptoms }: Omit<Verdict, 'standing'>): string[] => [
+const listConditionIds = ({
+  severity,
+  repairs,
+  culprit,
+  worseRelease,
+  symptoms,
+}: Omit<Verdict, 'standing'>): string[] => [
   ...(isPage(severity) ? [PAGING] : []),
   ...repairs.map(buildRepairConditionId),
   buildCulpritConditionId(culprit),
+  ...(worseRelease === undefined ? [] : [buildReleaseConditionId(worseRelease)]),
   ...symptoms.map(({ conditionId }) => conditionId),
 ];
 

@@ -1,6 +1,6 @@
 /**
  * Lists what changed in a service when its loss of work began. The text says only that these things happened at the same
- * time, because nothing shows that one of them is the cause. Releases are left to `mentionRelease`.
+ * time, because nothing shows that one of them is the cause. Releases are left to `withRelease`.
  */
 import { formatNames, plain } from '@muster/explain';
 import { formatFailure } from '@muster/report-texts';

@@ -44,7 +44,9 @@ export function wordIncident(
   context: WordingContext,
 ): IncidentWords {
   const { incident, facts } = context;
-  const wordsOfCauses = incident.causes.map((cause) => wordCause(cause, context));
+  const wordsOfCauses = incident.causes.map((cause, index) =>
+    wordCause(cause, { ...context, release: verdict.causes[index]?.release }),
+  );
   const described = wordsOfCauses.slice(0, DESCRIBED_CAUSES_MAX);
   const { title, remainder } = formatTitle(verdict, described);
   const evidence = joinSentences(

@@ -3,11 +3,10 @@ import { formatMean, formatMs, formatNames } from '@muster/explain';
 import { chooseCallNouns, formatTargetSummary } from '@muster/report-texts';
 import type { CallerCause } from '../links/cause.js';
 import { groupByRoute } from '../links/own-work.js';
-import { filterByKind, findOnset } from '../symptoms/symptom.js';
+import { filterByKind } from '../symptoms/symptom.js';
 import { formatRoutes } from './of-work.js';
 import { formatCommonestOperation } from './operations.js';
 import { formatRoughMs, joinSentences, listNodeIds } from './phrases.js';
-import { addRelease, mentionRelease } from './rollouts.js';
 import { wordFullPool } from './strain.js';
 import type { Wording, WordingContext, Words } from './words.js';
 
@@ -23,7 +22,7 @@ export const wordThreadPool: Wording<'thread-pool'> = ({ key, service, members, 
   const { label = '', evidence, advice = '' } = wordFullPool(members, context.facts) ?? {};
   const who = members.length < service.expected.length ? formatNames(listNodeIds(members)) : service.name;
   const targets = filterByKind('calls', symptoms).map(({ target }) => target.name);
-  const words = {
+  return {
     title: `${who} is blocked: ${label}`,
     reason: joinSentences(
       evidence,
@@ -32,18 +31,17 @@ export const wordThreadPool: Wording<'thread-pool'> = ({ key, service, members, 
     ),
     advice,
   };
-  return mentionRelease(words, service, { members, sinceUnixMs: findOnset(symptoms) }, context.facts);
 };
 
 export const wordCaller: Wording<'caller'> = (cause, context) => {
-  const { key, service, calls, rollout, isUnknown } = cause;
+  const { key, calls } = cause;
   const words = wordCallersFault(cause, context);
   const reason = joinSentences(
     words.reason,
     formatTargetSummary({ ...calls.target, failing: [...calls.calls] }),
     formatFailingRoutes(key, context),
   );
-  return addRelease({ ...words, reason }, service, rollout && { ...rollout, isWorse: !isUnknown });
+  return { ...words, reason };
 };
 
 function wordCallersFault(cause: CallerCause, { facts }: WordingContext): Words {

@@ -9,7 +9,6 @@ import { filterByKind } from '../symptoms/symptom.js';
 import { formatChangesAtOnset } from './at-onset.js';
 import { describeSenders, formatCountedError } from './of-hidden.js';
 import { formatUsualShare, joinSentences, wordSighting } from './phrases.js';
-import { mentionRelease } from './rollouts.js';
 import type { Wording } from './words.js';
 
 export const formatDeadLettersTitle = ({ service, loss }: DeadLettersSymptom): string =>
@@ -38,7 +37,8 @@ export const wordDeadLetters: Wording<'dead-letters'> = ({ key, service, symptom
   const counts = `${formatNumber(passedOn)} of ${formatCount(count, 'record')}`;
   const usual = formatUsualShare(usualShare);
   const senders = describeSenders(from, leading, context);
-  const ofHandler = {
+  const atOnset = formatChangesAtOnset(service, leading.sinceUnixMs, context);
+  return {
     title: formatDeadLettersTitle(leading),
     reason: plain(
       joinSentences(
@@ -46,13 +46,13 @@ export const wordDeadLetters: Wording<'dead-letters'> = ({ key, service, symptom
         errorText !== undefined && asSentence(`most frequent error: ${errorText}`),
         formatReaders(leading, facts),
         others.length > 0 && `The same happens to records of ${formatNames(others.map(({ loss }) => loss.from))}.`,
+        ...senders.releases,
+        atOnset,
       ),
     ),
     advice: plain(
       `Compare a recent record in ${to} with what ${service.name} expects${place ? ` at ${place}` : ''}, and fix the handler or the sender.${leading.isRetried ? '' : ` Then replay the records in ${to}.`}`,
     ),
+    timeline: senders.timeline,
   };
-  const words = mentionRelease(ofHandler, service, { sinceUnixMs: leading.sinceUnixMs }, facts);
-  const atOnset = joinSentences(...senders.releases, formatChangesAtOnset(service, leading.sinceUnixMs, context));
-  return { ...words, reason: joinSentences(words.reason, plain(atOnset)), timeline: senders.timeline };
 };

@@ -4,7 +4,7 @@ import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, form
 import { FAILURES_MIN, findTopicOfInput, formatWork, isRequest, sumBy, WINDOW_MS } from '@muster/reports';
 import { type Facts, findEarliest, getFreshReport } from '../input/facts.js';
 import { losesWrites, type DrySymptom, type LossSymptom } from '../symptoms/loss.js';
-import { filterByKind, findOnset, listMembersWithSymptoms } from '../symptoms/symptom.js';
+import { filterByKind, listMembersWithSymptoms } from '../symptoms/symptom.js';
 import { findSuspectRelease } from '../topology/rollouts.js';
 import type { Service } from '../topology/topology.js';
 import { type ErrorGroup, groupByError } from '../verdict/of-hidden.js';
@@ -12,7 +12,6 @@ import { nameRollout } from '../verdict/suspects.js';
 import { formatChangesAtOnset } from './at-onset.js';
 import { listDeployments } from './changes.js';
 import { adviseOnPlace, chooseVerb, chooseWorkNoun, joinSentences } from './phrases.js';
-import { mentionRelease } from './rollouts.js';
 import type { Wording, WordingContext } from './words.js';
 
 /** Formats an error, such as `TokenExpiredError: jwt expired, at verify (auth.ts:12)`. */
@@ -94,7 +93,7 @@ function adviseOnError([{ service, caught }]: ErrorGroup): string {
 export const wordCaught: Wording<'caught'> = ({ key, service, symptoms }, { facts, incident }) => {
   const [leading, ...others] = groupByError(symptoms) as [ErrorGroup, ...ErrorGroup[]];
   const dryTopics = filterByKind('dry', incident.symptoms).flatMap((dry) => (dry.key === key ? plain(dry.route) : []));
-  const words = {
+  return {
     title: formatCaughtTitle(leading),
     reason: joinSentences(
       formatOccurrences(leading, facts),
@@ -104,8 +103,6 @@ export const wordCaught: Wording<'caught'> = ({ key, service, symptoms }, { fact
     ),
     advice: adviseOnError(leading),
   };
-  const trouble = { members: listMembersWithSymptoms(symptoms), sinceUnixMs: findOnset(symptoms) };
-  return mentionRelease(words, service, trouble, facts);
 };
 
 export const formatDryTitle = ({ service, route }: DrySymptom): string =>
@@ -151,7 +148,7 @@ export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
   const time = formatSeconds(facts.nowUnixMs - leading.sinceUnixMs);
   const sentRecords = sent === 0 ? 'no record' : `only ${formatCount(sent, 'record')}`;
   const example = inputTopic === undefined ? 'request' : `record of ${inputTopic}`;
-  const ofStep = {
+  const words = {
     title: formatDryTitle(leading),
     reason: plain(
       `In the last ${time}, ${service.name} ${formatInput(leading)} without failing, and sent ${sentRecords} to ${topic}. It usually sends about ${formatNumber(sent + lost)} for that much.`,
@@ -160,7 +157,6 @@ export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
       `Find out why ${service.name} skips its input: compare a recent ${example} with the fields and conditions that its code expects.`,
     ),
   };
-  const words = mentionRelease(ofStep, service, { sinceUnixMs: leading.sinceUnixMs }, facts);
   const ofChain = joinSentences(
     others.length > 0 && `It has also stopped sending to ${formatNames(others.map(({ route }) => route))}.`,
     readers.length > 0 && `${formatNames(readers)} ${chooseVerb(readers.length, 'reads', 'read')} ${topic}.`,

@@ -18,7 +18,7 @@ import { classifyRejection, findLeadingRejection, type RejectionFault } from '..
 import { formatChangesAtOnset } from './at-onset.js';
 import { formatCountedError } from './of-hidden.js';
 import { chooseWorkNoun, joinSentences } from './phrases.js';
-import { mentionRelease } from './rollouts.js';
+import { addRelease } from './rollouts.js';
 import { adviseOnHang, formatUnseenHang } from './runtimes.js';
 import type { Wording } from './words.js';
 
@@ -89,7 +89,7 @@ export const wordRejection: Wording<'rejected'> = (cause, context) => {
     : ADVICE_BY_REJECTION[fault](service.name);
   const otherRoutes = symptoms.filter((symptom) => symptom !== leading).map(({ route }) => plain(route));
   const error = leading.counted ?? symptoms.find((symptom) => symptom.counted)?.counted;
-  const words = {
+  return {
     title: formatRejectionTitle(leading),
     reason: joinSentences(
       `In the last ${formatSeconds(sinceMs)}, ${isReplaced && expected > good ? ofGoodWork : ofClients}.`,
@@ -102,12 +102,13 @@ export const wordRejection: Wording<'rejected'> = (cause, context) => {
     ),
     advice: joinSentences(error && 'Start from the error in the details.', advice),
   };
-  const work = { name: leading.route, outcome: 'rejected' } as const;
-  return mentionRelease(words, service, { work, sinceUnixMs: leading.sinceUnixMs }, facts);
 };
 
 /** The title mentions no rollout, because it may name several services. */
-export const wordAbsence: Wording<'absent'> = ({ service, symptoms, isUnknown: mayHang = false }, { facts }) => {
+export const wordAbsence: Wording<'absent'> = (
+  { service, symptoms, isUnknown: mayHang = false },
+  { facts, release },
+) => {
   const { loss, sinceUnixMs } = symptoms[0] as AbsentSymptom;
   const { sinceMs, good: count, lost } = loss;
   const received = count === 0 ? 'no request' : `only ${formatCount(count, 'request')}`;
@@ -125,10 +126,7 @@ export const wordAbsence: Wording<'absent'> = ({ service, symptoms, isUnknown: m
       'Check the ingress or load balancer, its certificate, and DNS.',
     ),
   };
-  return {
-    ...mentionRelease(words, service, { sinceUnixMs }, facts),
-    title: words.title,
-  };
+  return { ...addRelease(words, release), title: words.title };
 };
 
 export const formatUnusedTitle = ({ service, route }: LossSymptom): string =>
@@ -140,7 +138,7 @@ export const wordUnused: Wording<'unused'> = ({ service, symptoms }, { facts }) 
   const noun = chooseWorkNoun(route);
   const received = loss.good === 0 ? `no ${noun}` : `only ${formatCount(loss.good, noun)}`;
   const mayHang = isAnyBlindTo(service.expected, ['unfinished'], facts);
-  const words = {
+  return {
     title: mayHang
       ? `${service.name}: ${formatWork(route)} hangs, or no longer gets ${noun}s`
       : formatUnusedTitle(leading),
@@ -157,5 +155,4 @@ export const wordUnused: Wording<'unused'> = ({ service, symptoms }, { facts }) 
       'Check the links or addresses that they use, and any proxy in between.',
     ),
   };
-  return mentionRelease(words, service, { sinceUnixMs: leading.sinceUnixMs }, facts);
 };

@@ -17,13 +17,11 @@ import {
   formatWhyCommand,
   withPodLastWords,
 } from '@muster/report-texts';
-import { ALL_ROUTES, formatNearLimit, formatPod, sumBy } from '@muster/reports';
+import { formatNearLimit, formatPod, sumBy } from '@muster/reports';
 import { type Facts, convertToUnixMs, type Watched } from '../input/facts.js';
 import { readLastWords, readLossKind, wasRestarted } from '../input/prose.js';
 import type { CauseOf, MemberKind } from '../links/cause.js';
 import type { LimitSymptom } from '../symptoms/symptom.js';
-import { isServing } from '../topology/members.js';
-import { findSuspectRelease } from '../topology/rollouts.js';
 import { COORDINATOR } from '../topology/topology.js';
 import { listConcernedMembers, listMembersNearLimit, listMissingMembers } from '../verdict/of-members.js';
 import { findLatestCrash } from '../verdict/of-targets.js';
@@ -36,7 +34,7 @@ import {
   quoteStored,
   type Verbs,
 } from './phrases.js';
-import { adviseOnRelease, formatOnRelease, mentionRelease } from './rollouts.js';
+import { adviseOnRelease, formatOnRelease } from './rollouts.js';
 import { findAdviceFor } from './runtimes.js';
 import { adviseOnFunction, findDominantFunction, formatHotFunction } from './strain.js';
 import type { Wording, Words } from './words.js';
@@ -204,35 +202,29 @@ export const wordWeak: Wording<'weak'> = (cause, { facts }) => {
   };
 };
 
-export const wordCrashes: Wording<'crash'> = ({ service, symptoms }, { facts }) => {
+export const wordCrashes: Wording<'crash'> = ({ service, symptoms }, { facts, release }) => {
   const crashes = symptoms.map(({ crash }) => crash);
   const latest = findLatestCrash(symptoms);
   const nodeIds = crashes.map(({ nodeId }) => nodeId).sort();
   const crashCount = sumBy(crashes, ({ count }) => count);
   const spanMs = Math.max(...crashes.map(({ firstAgoMs }) => firstAgoMs));
-  const tags = { ...latest.tags, ...(latest.version !== undefined && { version: latest.version }) };
-  const trouble = { members: [{ nodeId: latest.nodeId, tags }], peers: service.expected.filter(isServing) };
-  // A process that crashes after its start may have a leak.
-  const work = { name: ALL_ROUTES, outcome: 'unstarted' } as const;
-  const onset = latest.isAtStart && { work, isFromStart: true, sinceUnixMs: facts.nowUnixMs - spanMs };
-  const rollout = findSuspectRelease(service, { ...trouble, ...onset }, facts);
   const member = latest.isAtStart ? undefined : service.all.find(({ nodeId }) => nodeId === latest.nodeId);
   const pod = wordPod(member, facts);
   const verb = latest.isAtStart
     ? `${chooseVerb(nodeIds.length, 'crashes', 'crash')} on startup`
     : `${chooseVerb(nodeIds.length, 'keeps', 'keep')} crashing`;
-  const onRollout = rollout ? ` ${formatOnRelease(rollout)}` : '';
+  const onRelease = release ? ` ${formatOnRelease(release)}` : '';
   return {
     ...pod,
-    title: `${formatNames(nodeIds)} ${verb}${onRollout}`,
+    title: `${formatNames(nodeIds)} ${verb}${onRelease}`,
     reason: joinSentences(
       nodeIds.length > 1 && `${latest.nodeId}:`,
       quoteStored(latest.lastWords),
       crashCount !== 1 && `${formatCount(crashCount, 'crash', 'crashes')} in ${formatSeconds(spanMs)}.`,
       pod.reason,
     ),
-    advice: rollout?.isWorse
-      ? `${adviseOnRelease(service.name, rollout)} Fix the error in the details.`
+    advice: release?.isWorse
+      ? `${adviseOnRelease(release)} Fix the error in the details.`
       : `Fix the error in the details, or undo the last change to ${service.name} or its settings.`,
   };
 };
@@ -243,14 +235,13 @@ export const wordLimit: Wording<'limit'> = (cause, { facts }) => {
   const isHeap = limit.resource === 'heap';
   const state = `running out of ${isHeap ? 'heap memory' : 'file descriptors'}`;
   const use = `It uses ${formatNearLimit(limit)}${isHeap ? ', after a full garbage collection' : ''}.`;
-  const words = {
+  return {
     title: formatMembersTitle(cause.service, members, [`is ${state}`, `are ${state}`]),
     reason: attributeSentence(member, members, use),
     advice: isHeap
       ? `Restart ${member.nodeId} before it crashes. Then check for a memory leak, or raise ${findAdviceFor(members, facts).memoryLimit}.`
       : 'Check for sockets or files that are never closed, or raise its limit of open files (ulimit -n).',
   };
-  return mentionRelease(words, cause.service, { members }, facts);
 };
 
 function formatLastMissing(member: Watched | undefined, facts: Facts): string {

@@ -12,10 +12,9 @@ import {
 } from '@muster/reports';
 import { type Facts, getFreshReport } from '../input/facts.js';
 import { describeSubscription, lookFor } from '../input/observation.js';
-import { type ClientSymptom, listMembersWithSymptoms, type UnheldSymptom, findOnset } from '../symptoms/symptom.js';
+import { type ClientSymptom, listMembersWithSymptoms, type UnheldSymptom } from '../symptoms/symptom.js';
 import { nameDestinations } from '../verdict/suspects.js';
 import { chooseVerb, joinSentences, wordSighting } from './phrases.js';
-import { mentionRelease } from './rollouts.js';
 import type { Wording, Words } from './words.js';
 
 const TOPICS_SHOWN_MAX = 3;
@@ -57,20 +56,18 @@ export const wordUnheld: Wording<'unheld'> = ({ symptoms }) => {
 };
 
 /** The reader may be a program without an agent, so the message says that no member reads, and not that nobody does. */
-export const wordUnread: Wording<'unread'> = ({ destinations, target, receiver, symptoms }, { facts }) => {
+export const wordUnread: Wording<'unread'> = ({ destinations, target, receiver }, { facts }) => {
   const name = nameDestinations(destinations);
   const senders = formatNames(listCallingServices(target.failing));
   const isAnswered = target.failing.some(({ n, failures }) => n > (failures?.failed ?? 0) && !failures?.streak);
   const it = destinations.length === 1 ? 'it' : 'them';
   const summary = capital(formatTargetSummary(target));
   if (receiver !== undefined) {
-    const words = {
+    return {
       title: `${receiver.name} has no handler for ${name}`,
       reason: summary,
       advice: `Restore the handler for ${name} in ${receiver.name}, or stop ${senders} from sending to ${it}.`,
     };
-    const work = { name: target.failing[0]?.to ?? '', outcome: 'unhandled' } as const;
-    return mentionRelease(words, receiver, { work, sinceUnixMs: findOnset(symptoms) }, facts);
   }
   const present = facts.members.filter(({ status, isReplaced }) => status !== 'LEFT' && isReplaced !== true);
   return {

@@ -115,7 +115,7 @@ function wordSlowVersion(breakdown: Breakdown, rollout: SuspectRelease, facts: F
   return {
     title: `${name} is slower on ${nameRollout(rollout)} than on ${rollout.previous}`,
     reason: `${wordOwnReason(breakdown, facts).evidence} ${formatRolloutAge(rollout)}`,
-    advice: adviseOnRelease(name, rollout),
+    advice: adviseOnRelease({ ...rollout, service: name }),
   };
 }
 

@@ -37,7 +37,6 @@ import { findResolvedName } from '../links/by-step.js';
 import type { DependencyCause } from '../links/cause.js';
 import type { Refusals } from '../links/refusals.js';
 import { countAnswered, isOnlyWaiting } from '../links/waits.js';
-import { findSuspectRelease } from '../topology/rollouts.js';
 import { isObserved, type Service } from '../topology/topology.js';
 import { findOutbound } from '../topology/upstreams.js';
 import { findLatestCrash, listFailingCallers } from '../verdict/of-targets.js';
@@ -212,8 +211,6 @@ export const wordWrongAddress: Wording<'address'> = ({ service, added, server },
   const ago = formatSeconds((context.facts.reports?.nowMs ?? 0) - added.now.startedMs);
   const formerly = formerNames.length === 0 ? 'did not call that address' : `called ${formatNames(formerNames)}`;
   const differences = [...formatVersions(added).map(capital), ...describeEnvironmentDifferences(added)].join('; ');
-  const sinceUnixMs = context.facts.nowUnixMs - ((context.facts.reports?.nowMs ?? 0) - added.now.startedMs);
-  const release = findSuspectRelease(service, { members: [added.now], sinceUnixMs, isFromStart: true }, context.facts);
   return {
     title: `${name} cannot reach ${formatAddressName(added.address)} since its restart`,
     reason: joinSentences(
@@ -222,7 +219,7 @@ export const wordWrongAddress: Wording<'address'> = ({ service, added, server },
       wordServer(server, context).reason,
     ),
     advice: joinSentences(
-      adviseOnRelease(name, release),
+      adviseOnRelease(context.release),
       `Check the setting that gives ${name} this address. If the address is right, check the server there and the network to it.`,
     ),
   };

@@ -17,7 +17,7 @@ import {
   formatTargetName,
   findCommonestFailure,
 } from '@muster/reports';
-import { hasWaited, findErrorPlace } from '../input/errors.js';
+import { findErrorPlace } from '../input/errors.js';
 import { type Facts, getFreshReport } from '../input/facts.js';
 import { FAILING_OR_SLOW_CALL, lookFor, type Sign } from '../input/observation.js';
 import type { Blame, CauseOf } from '../links/cause.js';
@@ -25,10 +25,10 @@ import { groupByRoute } from '../links/own-work.js';
 import { classifyClientFault } from '../symptoms/of-calls.js';
 import { countRouteRequests, countRouteFailures } from '../symptoms/of-work.js';
 import { ANY_ROUTE, type WorkSymptom } from '../symptoms/loss.js';
-import { listMembersWithSymptoms, filterByKind, findOnset } from '../symptoms/symptom.js';
-import { findSuspectRelease } from '../topology/rollouts.js';
+import { listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
 import type { Context, Service } from '../topology/topology.js';
 import { isBlamedRoute, listFailingClients } from '../verdict/of-work.js';
+import { findGradualLoss, findRouteFailure } from '../verdict/releases.js';
 import { formatBusiestCode, formatCommonestOperation, formatConnectionHolder, wordStall } from './operations.js';
 import { wordMissingReplyPartition } from './of-partitions.js';
 import {
@@ -40,7 +40,7 @@ import {
   listNodeIds,
   wordSighting,
 } from './phrases.js';
-import { adviseOnRelease, formatOnRelease, mentionRelease, addRelease } from './rollouts.js';
+import { adviseOnRelease, formatOnRelease } from './rollouts.js';
 import { adviseOnHang, findAdviceFor } from './runtimes.js';
 import { formatHotFunction } from './strain.js';
 import type { Wording } from './words.js';
@@ -100,9 +100,6 @@ const hasError = (failure: Failures | undefined): boolean => (failure?.error ?? 
 
 const isBlocked = (symptoms: RouteSymptoms): boolean =>
   symptoms[0]?.isStuck === true && ['hung', 'unsubscribed'].includes(findCommonestFailure(symptoms)?.code ?? '');
-
-const findGradualLoss = ([first, ...others]: RouteSymptoms): WorkSymptom['sinceOnset'] =>
-  first?.isGradual && others.length === 0 ? first.sinceOnset : undefined;
 
 /** Returns a title such as `shop: GET /checkout returns 500`. */
 export function formatRouteTitle(who: string, symptoms: RouteSymptoms): string {
@@ -226,10 +223,6 @@ function isAloneByChance([work]: RouteSymptoms, facts: Facts): boolean {
     .some(({ route, failures }) => route === work.route && findErrorPlace(failures) === findErrorPlace(work.failures));
 }
 
-/** Returns the commonest failure of a route. Members that report no routes report no errors either. */
-const findRouteFailure = (symptoms: RouteSymptoms): Failures | undefined =>
-  (symptoms[0]?.route ?? ANY_ROUTE) === ANY_ROUTE ? undefined : findCommonestFailure(symptoms);
-
 function formatWorkTitle({ service, routes, blame }: CauseOf<'work'>, facts: Facts): string {
   const [worstRoute = []] = routes;
   const members = listMembersWithSymptoms(routes.flat());
@@ -252,20 +245,14 @@ export const wordWork: Wording<'work'> = (cause, context) => {
   const [worstRoute = []] = routes;
   const members = listMembersWithSymptoms(routes.flat());
   const failure = findRouteFailure(worstRoute);
-  // A failure whose class names an exhausted resource may come long after the release that leaks it.
-  const mayLeak = blame === 'class' && failure?.class !== 'schema';
-  const isCountedLate = failure && hasWaited(failure);
-  const work = { name: worstRoute[0]?.route ?? ANY_ROUTE, outcome: 'failed', isCountedLate } as const;
-  const dated = !mayLeak && { work, sinceUnixMs: findOnset(worstRoute) };
-  const trouble = { ...dated, ...(!findGradualLoss(worstRoute) && { members }) };
-  const rollout = findSuspectRelease(service, trouble, context.facts);
-  const hasNothingToPointTo = blame === 'unknown' && rollout === undefined && !hasError(failure) && !failure?.via;
+  const hasNothingToPointTo =
+    blame === 'unknown' && context.release === undefined && !hasError(failure) && !failure?.via;
   const unseen = wordSighting(lookFor(LEAD, members, context.facts), {
     seen: 'saw no error, and cannot tie these failures to the calls that are failing or slow',
     absent: 'saw no error and no failing call',
     unknown: `cannot see all errors and calls of ${service.name}`,
   });
-  const words = {
+  return {
     title: formatWorkTitle(cause, context.facts),
     reason: joinSentences(
       formatRoutes(routes, context),
@@ -274,7 +261,6 @@ export const wordWork: Wording<'work'> = (cause, context) => {
     ),
     advice: ADVICE_BY_BLAME[blame](service, failure, listNodeIds(members), context),
   };
-  return addRelease(words, service, rollout);
 };
 
 export const wordVersion: Wording<'version'> = (cause, context) => {
@@ -297,7 +283,7 @@ export const wordVersion: Wording<'version'> = (cause, context) => {
       `Since ${rollout.isRollback ? 'the rollback' : 'its rollout'} ${formatSeconds(rollout.agoMs)} ago, ${newFigures}, against ${oldFigures}.`,
       formatRoutes(otherRoutes, context),
     ),
-    advice: adviseOnRelease(service.name, rollout),
+    advice: adviseOnRelease(context.release),
   };
 };
 
@@ -328,14 +314,15 @@ export const wordClient: Wording<'client'> = (cause, context) => {
   const fault = classifyClientFault({ failures });
   const via = clients[0]?.to;
   const count = sumBy(clients, (client) => client.overdue + countFailuresOrStreak(client.failures));
-  const words = wordMissingReplyPartition(clients, context.facts) ?? {
-    title: `${service.name} ${CLIENT_FAULTS[fault].state} ${nameCallee(via, service, context)}`,
-    reason: joinSentences(
-      `${formatCount(count, 'call')} on ${formatNames(listNodeIds(members))} ${CLIENT_FAULTS[fault].outcome}.`,
-      formatBackground(service, { class: fault, via }, context),
-      failures && asSentence(`error: ${formatFailure(failures)}`),
-    ),
-    advice: ADVICE_BY_CLASS[fault]?.(service.name) ?? '',
-  };
-  return mentionRelease(words, service, { members }, context.facts);
+  return (
+    wordMissingReplyPartition(clients, context.facts) ?? {
+      title: `${service.name} ${CLIENT_FAULTS[fault].state} ${nameCallee(via, service, context)}`,
+      reason: joinSentences(
+        `${formatCount(count, 'call')} on ${formatNames(listNodeIds(members))} ${CLIENT_FAULTS[fault].outcome}.`,
+        formatBackground(service, { class: fault, via }, context),
+        failures && asSentence(`error: ${formatFailure(failures)}`),
+      ),
+      advice: ADVICE_BY_CLASS[fault]?.(service.name) ?? '',
+    }
+  );
 };

@@ -20,8 +20,8 @@ import { wordSlowdown } from './of-slowdowns.js';
 import * as steps from './of-steps.js';
 import * as targets from './of-targets.js';
 import * as work from './of-work.js';
-import { withCalleeRelease } from './rollouts.js';
-import type { Wording, WordingContext, Words } from './words.js';
+import { withCalleeRelease, withRelease } from './rollouts.js';
+import type { CauseContext, Wording, Words } from './words.js';
 
 const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   dependency: targets.wordDependency,
@@ -39,23 +39,23 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   unreached: withCalleeRelease(targets.wordUnreached),
   connection: withCalleeRelease(targets.wordConnection),
   cycle: targets.wordCycle,
-  'thread-pool': wordThreadPool,
-  caller: wordCaller,
+  'thread-pool': withRelease(wordThreadPool),
+  caller: withRelease(wordCaller),
   zone: places.wordZone,
   place: places.wordPlace,
   check: places.wordCheck,
-  work: work.wordWork,
+  work: withRelease(work.wordWork),
   version: work.wordVersion,
-  client: work.wordClient,
+  client: withRelease(work.wordClient),
   handler: work.wordHandler,
   rise: outcomes.wordRise,
-  rejected: losses.wordRejection,
-  caught: wordCaught,
-  dry: wordDry,
-  'dead-letters': wordDeadLetters,
+  rejected: withRelease(losses.wordRejection),
+  caught: withRelease(wordCaught),
+  dry: withRelease(wordDry),
+  'dead-letters': withRelease(wordDeadLetters),
   run: wordFailedRun,
   missed: wordMissedJob,
-  unused: losses.wordUnused,
+  unused: withRelease(losses.wordUnused),
   absent: losses.wordAbsence,
   external: outcomes.wordExternalHosts,
   slow: wordSlowdown,
@@ -67,12 +67,12 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   back: members.wordBack,
   'not-ready': members.wordNotReady,
   weak: members.wordWeak,
-  limit: members.wordLimit,
+  limit: withRelease(members.wordLimit),
   shortage: members.wordShortage,
   unconsumed: consumers.wordUnconsumed,
   group: consumers.wordGroup,
   unheld: wordUnheld,
-  unread: wordUnread,
+  unread: withRelease(wordUnread),
   job: consumers.wordJob,
   bus: muster.wordBus,
   kafka: muster.wordWatchedKafka,
@@ -82,5 +82,5 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   recovery: wordRecovery,
 };
 
-export const wordCause = (cause: Cause, context: WordingContext): Words =>
+export const wordCause = (cause: Cause, context: CauseContext): Words =>
   (WORDINGS[cause.kind] as Wording<CauseKind>)(cause, context);

@@ -6,6 +6,7 @@ import type { CauseOf } from '../links/cause.js';
 import type { CauseKind } from '../links/traits.js';
 import type { RatedIncident } from '../severity/severity.js';
 import type { Context } from '../topology/topology.js';
+import type { ServiceRelease } from '../verdict/verdict.js';
 
 /** Extra spaces in these strings do no harm, because they are removed when the message is put together. */
 export interface Words {
@@ -33,5 +34,9 @@ export interface WordingContext extends Context {
   readonly incident: RatedIncident;
 }
 
+export interface CauseContext extends WordingContext {
+  readonly release: ServiceRelease | undefined;
+}
+
 /** A wording puts one kind of cause into words. */
-export type Wording<Kind extends CauseKind> = (cause: CauseOf<Kind>, context: WordingContext) => Words;
+export type Wording<Kind extends CauseKind> = (cause: CauseOf<Kind>, context: CauseContext) => Words;

@@ -17,6 +17,7 @@ import * as members from './of-members.js';
 import { judgeSlowdown } from './of-slowdowns.js';
 import * as targets from './of-targets.js';
 import * as work from './of-work.js';
+import { findRelease } from './releases.js';
 import type { CauseVerdict, Judge, JudgingContext } from './verdict.js';
 
 /**
@@ -81,7 +82,12 @@ const JUDGES: { readonly [Kind in KindsFromEvidence<'verdict'>]: Judge<Kind> } =
   recovery: judgeRecovery,
 };
 
-export function judgeCause(cause: Cause, context: JudgingContext): CauseVerdict {
+export const judgeCause = (cause: Cause, context: JudgingContext): CauseVerdict => ({
+  ...judgeByKind(cause, context),
+  release: findRelease(cause, context),
+});
+
+function judgeByKind(cause: Cause, context: JudgingContext): CauseVerdict {
   const { verdict } = getTraits(cause);
   if (verdict === 'from-evidence')
     return (JUDGES[cause.kind as keyof typeof JUDGES] as Judge<CauseKind>)(cause, context);

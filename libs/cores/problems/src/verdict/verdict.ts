@@ -14,6 +14,7 @@ import type { Cause, CauseOf } from '../links/cause.js';
 import type { CauseKind } from '../links/traits.js';
 import type { LossSymptom } from '../symptoms/loss.js';
 import type { CallsSymptom, Symptom } from '../symptoms/symptom.js';
+import type { SuspectRelease } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 
 /**
@@ -46,10 +47,17 @@ export interface Verdict {
   /** Says what is wrong with the leading cause. It is undefined if the evidence does not show that. */
   readonly fault: Fault | undefined;
   readonly culprit: Culprit;
+  /** Names the release that is known to be worse than the one before it, and to have brought the leading cause. */
+  readonly worseRelease: string | undefined;
 }
 
 /** A process that has crashed may be known by its node id alone. */
 export type ConcernedMember = Pick<Watched, 'nodeId'> & Partial<Watched>;
+
+/** A release together with the name of its service. */
+export interface ServiceRelease extends SuspectRelease {
+  readonly service: string;
+}
 
 /** Holds the verdict on one cause of an incident. */
 export interface CauseVerdict extends Pick<Problem, 'service' | 'group' | 'kafka' | 'zone'> {
@@ -64,6 +72,8 @@ export interface CauseVerdict extends Pick<Problem, 'service' | 'group' | 'kafka
    */
   readonly faultyService?: Service;
   readonly members?: readonly ConcernedMember[];
+  /** Holds the recent release that the comparison does not clear of this cause. */
+  readonly release?: ServiceRelease | undefined;
   /** If this field is absent, the problem begins with the earliest symptom of the cause. */
   readonly openedAtUnixMs?: number | undefined;
 }
@@ -148,6 +158,7 @@ export interface TrackingFields {
   readonly crashedKeys?: readonly string[];
   readonly otherFaults?: readonly Fault[];
   readonly culprit?: Culprit;
+  readonly worseRelease?: string;
   /** Holds the largest share of one series' good work that is lost. Release 1.4 does not store it. */
   readonly lostShare?: number;
   /** Holds one id for each pair of a series and its error. Release 1.4 does not store them. */

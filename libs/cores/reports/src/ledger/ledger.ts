@@ -115,7 +115,8 @@ export class Ledger implements FailureRules {
    */
   isOnTop(reports: readonly Figures[], isBrief: boolean, serviceMs: number): boolean {
     const { goodWork } = this;
-    if (goodWork === undefined || serviceMs < RETRIES.historyMs) return false;
+    // Only the time before the failures shows what is usual.
+    if (goodWork === undefined || serviceMs - (this.failures.held?.ms ?? 0) < RETRIES.historyMs) return false;
     // A rare route is first seen late. The time before that counts too, as a time in which it had no work.
     const { usual } = goodWork;
     const goodPerMs = usual.countGood(usual.counts) / Math.max(usual.counts.ms, RETRIES.historyMs);

@@ -3,7 +3,7 @@ import type { Beat, Results } from '@muster/contracts';
 import { compareShares, computeTallyShare, type Tally } from '../learning/chance.js';
 import { addFading, computeKeptShare } from '../learning/fading-sum.js';
 import { WINDOW_MS } from '../ledger/window.js';
-import { CLEAR_SHARE, CONFIRMS_FROM, OPENING_MS, ORDINARY_SHARE, PERIOD } from '../policy/index.js';
+import { CLEAR_SHARE, CONFIRMS_FROM, HANDFUL, OPENING_MS, ORDINARY_SHARE, PERIOD } from '../policy/index.js';
 import { computeAgeMs } from './starts.js';
 import { ALL_ROUTES } from './version-test.js';
 
@@ -44,6 +44,10 @@ interface History {
   lastAtMs: number;
   readonly total: Counts;
   readonly recent: Counts;
+  /** The last handful. A fault that began seconds before a release ended shows only here. */
+  readonly last: Counts;
+  /** The latest time at which such work was waiting, and so may have been about to fail. */
+  waitingAtMs: number;
   /** The totals at the end of the opening, and then each time that they had doubled. */
   readonly marks: [Mark, ...Mark[]];
 }
@@ -60,6 +64,7 @@ const isFarAbove = (tally: Tally, other: Tally): boolean =>
 
 export class ReleaseRecord {
   private readonly histories = new Map<string, History>();
+  private heardAtMs = -Infinity;
   /** The digests of the message patterns that it handles. It is empty if there are none, or it does not tell. */
   subscriptions = '';
 
@@ -79,6 +84,11 @@ export class ReleaseRecord {
     add(ALL_ROUTES, results.count - previous.count, results.failed - previous.failed, rejected);
     for (const { name, isTarget, totals, untimed, failed, redirected, refused } of increments)
       if (!isTarget) add(name, totals.n + untimed, failed, redirected + refused);
+    this.heardAtMs = nowMs;
+    for (const name of results.waiting?.flatMap(({ route }) => [route, ALL_ROUTES]) ?? []) {
+      const history = this.histories.get(name);
+      if (history) history.waitingAtMs = nowMs;
+    }
     // Messages have no histograms, so calls are counted from their windows, of which each heartbeat renews a part.
     const part = Math.min(1, beat.intervalMs / Math.min(WINDOW_MS, computeAgeMs(beat)));
     for (const { to, n, failures, overdue = 0 } of results.calls ?? [])
@@ -103,7 +113,10 @@ export class ReleaseRecord {
     if (hasDoneWell) return isOldWorking ? 'unknown' : 'not-worse';
     if (oldHistory === undefined) return 'unknown';
 
-    return compareStartWithEnd(history, oldHistory, old.histories.get(ALL_ROUTES), read);
+    const comparison = compareStartWithEnd(history, oldHistory, old.histories.get(ALL_ROUTES), read);
+    // Work is counted when it ends, so nobody knows how the work has done that the old release left unfinished.
+    const isUnfinished = outcome === 'failed' && old.heardAtMs - oldHistory.waitingAtMs <= OPENING_MS;
+    return comparison === 'worse' && isUnfinished ? 'unknown' : comparison;
   }
 
   private hasDropped(url: string, old: ReleaseRecord): boolean {
@@ -112,25 +125,34 @@ export class ReleaseRecord {
   }
 
   private begin(name: string, firstAtMs: number): History | undefined {
-    const [total, recent] = [createCounts(), createCounts()];
-    if (this.histories.size < HISTORIES_MAX)
-      this.histories.set(name, { firstAtMs, lastAtMs: firstAtMs, total, recent, marks: [{ ...total, ageMs: 0 }] });
-    return this.histories.get(name);
+    if (this.histories.size >= HISTORIES_MAX) return undefined;
+    const history: History = {
+      firstAtMs,
+      lastAtMs: firstAtMs,
+      total: createCounts(),
+      recent: createCounts(),
+      last: createCounts(),
+      waitingAtMs: -Infinity,
+      marks: [{ ...createCounts(), ageMs: 0 }],
+    };
+    this.histories.set(name, history);
+    return history;
   }
 }
 
 function addToHistory(history: History, counts: Counts, nowMs: number): void {
-  const { total, recent, marks } = history;
+  const { total, recent, last, marks } = history;
   // Rare work fades by its count and not by time, so that enough of it is left to compare.
   const keptShare = Math.max(computeKeptShare(nowMs - history.lastAtMs, WINDOW_MS / 2), PERIOD.count / recent.count);
   addFading(recent, counts, Math.min(1, keptShare));
+  addFading(last, counts, Math.min(1, HANDFUL / last.count));
   addFading(total, counts);
   history.lastAtMs = nowMs;
-  const last = marks.at(-1)!;
-  const isStillWell = marks.length > 1 && last.failed + last.rejected === total.failed + total.rejected;
+  const mark = marks.at(-1)!;
+  const isStillWell = marks.length > 1 && mark.failed + mark.rejected === total.failed + total.rejected;
   const ageMs = nowMs - history.firstAtMs;
-  if (isStillWell || ageMs <= OPENING_MS) Object.assign(last, total).ageMs = ageMs;
-  else if (marks.length === 1 || total.count >= 2 * last.count) marks.push({ ...total, ageMs });
+  if (isStillWell || ageMs <= OPENING_MS) Object.assign(mark, total).ageMs = ageMs;
+  else if (marks.length === 1 || total.count >= 2 * mark.count) marks.push({ ...total, ageMs });
 }
 
 function compareStartWithEnd(history: History, old: History, ofAll: History | undefined, read: Read): Comparison {
@@ -139,6 +161,8 @@ function compareStartWithEnd(history: History, old: History, ofAll: History | un
   const measureRise = (tally: Tally): number => computeTallyShare(tally) - computeTallyShare(oldTotal);
   if (isClearlyAbove(oldEnd, oldTotal) && measureRise(oldEnd) >= CLEAR_SHARE * measureRise(total)) return 'not-worse';
   const didOldEndWell = measureRise(oldEnd) < ORDINARY_SHARE * measureRise(total) && isClearlyAbove(total, oldEnd);
+  const oldLast = read(old.last);
+  if (oldLast.failed > 1 && measureRise(oldLast) >= CLEAR_SHARE * measureRise(total)) return 'unknown';
   // The last histogram of a route may be seconds old, whereas every heartbeat has the totals.
   if (ofAll && isClearlyAbove(read(ofAll.recent), read(ofAll.total))) return 'unknown';
   return didOldEndWell && isClearlyAbove(read(history.marks[0]), oldTotal) ? 'worse' : 'unknown';

@@ -2,6 +2,7 @@
  * This file remembers what each process of one service runs with, and which addresses the process calls. When a new
  * process fails, rules compare the new process with an earlier process to find out what has changed.
  */
+import type * as Contracts from '@muster/contracts';
 import type { Beat, CallReport, Environment, ExitReport } from '@muster/contracts';
 import { type Address, addressIn, findProductName } from '../targets/addresses.js';
 import { ACCEPTED_AFTER_MS, RECOVERY_MS, SINCE_START_MS, STARTED_MS } from '../policy/index.js';
@@ -45,6 +46,7 @@ export type StartsView = Pick<Starts, 'findEarlierStart' | 'newAddresses'>;
 
 const ENDED_MAX = 32;
 const PLACES_MAX = 256;
+const CALL_TARGETS_MAX: typeof Contracts.CALL_TARGETS_MAX = 32;
 
 /**
  * Computes the age of a process from its number of heartbeats, so that the clocks of two machines are never compared.
@@ -60,6 +62,9 @@ const listAddresses = ({ calls = [], crashedOn = '' }: Start): Address[] =>
   [...calls.map(({ to }) => to), crashedOn].flatMap((url) => addressIn(url) ?? []);
 
 const measureLifeMs = ({ startedMs, lastSeenMs }: Start): number => lastSeenMs - startedMs;
+
+/** A process whose table of targets was full may have called any other address too. */
+export const areAllCallsKnown = ({ calls }: Start): boolean => calls !== undefined && calls.length < CALL_TARGETS_MAX;
 
 /** Lists the addresses that the process `start` has called and the process `other` has not. */
 export function listAddressesOnlyIn(start: Start, other: Start): Address[] {
@@ -168,7 +173,7 @@ export class Starts {
     this.rememberPlace(place);
     if (isAnswered || nowMs - start.startedMs > SINCE_START_MS) return;
     const before = this.findEarlierStart(start, start.startedMs);
-    if (before?.calls === undefined) return;
+    if (before === undefined || !areAllCallsKnown(before)) return;
     const wasCalledBefore = listAddresses(before).some((earlier) => earlier.place === place);
     if (!wasCalledBefore) this.newAddressByPlace.set(place, { address, before, now: start });
   }

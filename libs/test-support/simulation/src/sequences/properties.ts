@@ -25,6 +25,7 @@ export interface Violation {
 
 /** A message within this time after a change may still describe what was before. */
 const LEFTOVER_SECONDS = 30;
+const WINDOW_SECONDS = 15;
 /** A change of identity is judged if the faults stay the same for so long before and after it. */
 const IDENTITY_SECONDS = { before: 70, after: 25 };
 
@@ -37,7 +38,18 @@ const isWithin = ({ second }: Heard, { from, until }: Period): boolean => second
 const getWebhookMessages = ({ receivers }: Run): readonly Heard[] => receivers[0]?.heard ?? [];
 
 function checkQuiet(run: Run, truth: Truth): string[] {
-  return [...checkOnlyReminders(run, truth), ...checkNeverCalledOver(run, truth), ...checkReturns(run, truth)];
+  return [checkOnlyReminders, checkNeverCalledOver, checkReturns, checkNothingOpensAfterRepair].flatMap((check) =>
+    check(run, truth),
+  );
+}
+
+/** A window still holds the last failures for some seconds, so only a problem that opens later is about the past. */
+function checkNothingOpensAfterRepair({ problems }: Run, { spells }: Truth): string[] {
+  return problems.flatMap((open, second) => {
+    if (spells.some((spell) => overlaps(spell, { from: second - WINDOW_SECONDS, until: second }))) return [];
+    const opened = open.find(({ key }) => !problems[second - 1]?.some((earlier) => earlier.key === key));
+    return opened ? `"${opened.title}" opens at ${second} s, when all is repaired` : [];
+  });
 }
 
 /** The first news of a key may come late: a small rise takes minutes to show, and good news is damped. */
