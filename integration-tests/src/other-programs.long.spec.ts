@@ -166,6 +166,31 @@ test(
   TEST_MS,
 );
 
+test.each(['--service first', '--service first --job nightly', ''])(
+  'as process 1, muster run %s passes every variable on, and adds none of a shell',
+  async (flags) => {
+    const print = [process.execPath, '-p', 'Object.entries(process.env).map((pair) => pair.join("=")).join("\\n")'];
+    const command = [
+      'env',
+      '-u',
+      'PWD',
+      'unshare',
+      '-rpf',
+      '--mount-proc',
+      '--kill-child',
+      ...musterRun(flags),
+      ...print,
+    ];
+    const apart = programs.start(command, { 'spring.profiles.active': 'prod', 'größe-max': 'a b=c', IFS: ':' });
+    expect(await exitCodeOf(apart)).toBe(0);
+    expect(apart.output.split('\n')).toEqual(
+      expect.arrayContaining(['spring.profiles.active=prod', 'größe-max=a b=c', 'IFS=:']),
+    );
+    expect(apart.output).not.toMatch(/^(PWD=|_MUSTER_CARRIED)/m);
+  },
+  TEST_MS,
+);
+
 test(
   'as process 1, muster run reaps orphans, and leaves at SIGTERM',
   async () => {

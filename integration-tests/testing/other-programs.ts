@@ -107,7 +107,7 @@ export const musterRun = (options: string): string[] => [
   process.execPath,
   programOf('cli'),
   'run',
-  ...options.split(' '),
+  ...options.split(' ').filter(Boolean),
   '--',
 ];
 

@@ -10,8 +10,30 @@ done
 while again=; wait $child; code=$?; [ -n "$again" ]; do :; done
 exit $code`;
 
+/**
+ * A shell drops variables with names such as `spring.profiles.active`, and sets some of its own. So each variable also
+ * travels under this prefix, with its name in hexadecimal.
+ */
+const CARRIED = '_MUSTER_CARRIED_';
+
+/** Call it before the environment of a program is copied. */
 export function leaveProcessOne(): void {
-  if (process.pid !== 1 || !existsSync(SHELL)) return;
+  if (process.pid !== 1 || !existsSync(SHELL)) return restoreEnvironment();
   const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
-  process.execve?.(SHELL, ['muster', '-c', INIT, 'muster', ...again], process.env);
+  const carried = Object.entries(process.env).map(([name, value]) => [
+    CARRIED + Buffer.from(name).toString('hex'),
+    value,
+  ]);
+  process.execve?.(SHELL, ['muster', '-c', INIT, 'muster', ...again], {
+    ...process.env,
+    ...Object.fromEntries(carried),
+  });
+}
+
+function restoreEnvironment(): void {
+  const { env } = process;
+  const carried = Object.entries(env).filter(([name]) => name.startsWith(CARRIED));
+  if (carried.length === 0) return;
+  for (const name of Object.keys(env)) delete env[name];
+  for (const [name, value] of carried) env[Buffer.from(name.slice(CARRIED.length), 'hex').toString()] = value;
 }

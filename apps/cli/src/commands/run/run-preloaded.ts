@@ -20,8 +20,8 @@ export async function runPreloaded(
 ): Promise<number> {
   if (command.length === 0)
     throw new CliError(EXIT.usage, 'name a Node program after --, or give --service and a --port to watch');
-  const env = preloadEnvironment(context, flags, preloadOption());
   leaveProcessOne();
+  const env = preloadEnvironment(context, flags, preloadOption());
   const say = (line: string): void => context.terminal.complain(`muster run: ${line}`);
   let isStopRequested = false;
   // Install the handlers before the program starts. A signal in between would end only this process.
