@@ -45,6 +45,7 @@ const hasSemiSpace = (sizeMib: number): boolean =>
 const readLaunch = (): Launch => ({
   execArgv: process.execArgv,
   env: process.env,
+  pid: process.pid,
   platform: process.platform,
   // Without a limit, Node answers 0 or a huge number.
   memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),

@@ -6,6 +6,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export interface Launch {
   readonly execArgv: readonly string[];
   readonly env: Environment;
+  readonly pid: number;
   readonly platform: string;
   /** The memory of the container, or else of the machine. */
   readonly memoryBytes: number;
@@ -33,6 +34,12 @@ const MALLOC_SETTINGS = {
 };
 
 /**
+ * A restart keeps the process id, and leaves it in this variable. The settings themselves are no sign of a restart,
+ * because glibc removes them from a program that has a capability from `setcap`.
+ */
+const RESTARTED_PID = '_MUSTER_RESTARTED_PID';
+
+/**
  * Whoever sizes the young generation has made a choice, which is kept. A restart would detach a debugger, and the
  * permission model forbids it.
  */
@@ -44,10 +51,14 @@ export const joinOptions = ({ execArgv, env }: Launch): string =>
 
 /** Returns null if nothing is missing, or if the process must go on as it was started. */
 export function planRestart(launch: Launch, semiSpaceMib: number): Restart | null {
-  const { execArgv, env, platform, hasChannel } = launch;
+  const { execArgv, env, pid, platform, hasChannel } = launch;
+  if (env[RESTARTED_PID] === String(pid)) return null;
   if (platform !== 'linux' || hasChannel || OPTIONS_AGAINST_RESTART.test(joinOptions(launch))) return null;
   const options = hasMuchMemory(launch) ? [semiSpaceOption(semiSpaceMib)] : [];
   const missingSettings = Object.entries(MALLOC_SETTINGS).filter(([name]) => env[name] === undefined);
   if (options.length === 0 && missingSettings.length === 0) return null;
-  return { execArgv: [...options, ...execArgv], env: { ...env, ...Object.fromEntries(missingSettings) } };
+  return {
+    execArgv: [...options, ...execArgv],
+    env: { ...env, ...Object.fromEntries(missingSettings), [RESTARTED_PID]: String(pid) },
+  };
 }
