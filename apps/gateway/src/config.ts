@@ -65,7 +65,7 @@ const gateway = z.strictObject({
     raising: 'Slow answers are waited for; a frozen member costs more.',
   }),
   bodyTimeoutMs: z.int().min(500).max(3_600_000).default(60_000).meta({
-    doc: 'Longest pause within the body of an answer or a request.',
+    doc: 'Longest pause within the body of an answer or a request. Server-sent events may pause for `upgradeIdleMs`.',
     unit: 'ms',
     range: '500 to 3600000',
     raising: 'Slow streams live longer.',

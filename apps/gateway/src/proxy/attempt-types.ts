@@ -8,6 +8,8 @@ export interface AttemptInput {
   readonly pool: MemberPool;
   readonly streamAfterMs: number;
   readonly queueTimeoutMs: number;
+  /** The longest pause between two server-sent events. */
+  readonly eventPauseMsMax: number;
   readonly httpUrl: string;
   readonly member: { readonly nodeId: string; readonly tier: string };
   /** Called when an answer begins. False drops the answer, because another member is tried. */

@@ -21,6 +21,7 @@ import type { Connection, Lease } from './member-pool.js';
 import type { RequestContext } from './request-context.js';
 import { hasBody, RequestBody } from './request-body.js';
 import { endSpan, startSpan, tracedHeaders } from './trace-attempt.js';
+import { KEEP_ALIVE_MS } from './tunnels.js';
 
 export interface Attempt extends Transfer {
   readonly result: Promise<AttemptResult>;
@@ -34,7 +35,7 @@ export interface Attempt extends Transfer {
 
 const SHORT_BODY_BYTES = 8192;
 const EVENT_STREAM = /^text\/event-stream/i;
-const TIMEOUT_CODES = new Set(['UND_ERR_HEADERS_TIMEOUT', 'UND_ERR_BODY_TIMEOUT', 'UND_ERR_CONNECT_TIMEOUT']);
+const TIMEOUT_CODES = new Set(['UND_ERR_HEADERS_TIMEOUT', 'UND_ERR_CONNECT_TIMEOUT']);
 
 export function attempt(input: AttemptInput): Attempt {
   return new StreamingHandler(input, startSpan(input));
@@ -42,7 +43,6 @@ export function attempt(input: AttemptInput): Attempt {
 
 function dispatch(connection: Connection, input: AttemptInput, handler: StreamingHandler, span: Span | null): void {
   const { request, route, path, caller, upgrade, bodyUse } = input.context;
-  const { headersTimeoutMs, bodyTimeoutMs } = route;
   const socket = request.socket as Partial<TLSSocket>;
   try {
     connection.dispatch(
@@ -60,8 +60,7 @@ function dispatch(connection: Connection, input: AttemptInput, handler: Streamin
         }),
         body: bodyUse.whole ?? (hasBody(request) && upgrade === null ? new RequestBody(request, bodyUse) : null),
         upgrade,
-        headersTimeout: headersTimeoutMs ?? null,
-        bodyTimeout: bodyTimeoutMs ?? null,
+        headersTimeout: route.headersTimeoutMs ?? null,
       },
       handler,
     );
@@ -93,6 +92,8 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   private readonly lease: Lease;
   /** First limits the wait in the queue. Later fires when the request has run long enough to count as a stream. */
   private timer: NodeJS.Timeout | undefined;
+  /** Limits a pause within the response. undici cannot, because the limit depends on the type of the response. */
+  private pauseTimer: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly input: AttemptInput,
@@ -116,6 +117,12 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   private readonly onLasting = (): void => {
     if (this.wasSent && this.input.context.becomeStream()) this.input.pool.uncount(this.lease);
     else this.timer?.refresh();
+  };
+
+  /** A pause that a slow client causes is no fault of the member. */
+  private readonly onPause = (): void => {
+    if (this.controller?.paused === true) this.pauseTimer?.refresh();
+    else this.cut('its answer has paused for too long');
   };
 
   get result(): Promise<AttemptResult> {
@@ -203,7 +210,10 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
       });
     context.response.writeHead(statusCode, phraseOf(statusMessage), forwarded);
     this.bodyBytes = Number(headers['content-length']);
+    const { pauseMsMax } = context.bodyUse;
+    this.pauseTimer = setTimeout(this.onPause, isEventStream ? this.input.eventPauseMsMax : pauseMsMax);
     if (!isEventStream) return;
+    context.request.socket.setKeepAlive(true, KEEP_ALIVE_MS);
     queueMicrotask(() => this.input.pool.uncount(this.lease));
     // Node holds the head back until the body begins, and the first event may be far off.
     context.response.flushHeaders();
@@ -216,6 +226,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
       this.wholeBody = chunk.toString('latin1');
       return;
     }
+    this.pauseTimer?.refresh();
     if (this.input.context.response.write(chunk)) return;
     controller.pause();
     // Listen only when needed: most responses fit in the buffer.
@@ -257,6 +268,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     if (this.isDrainAwaited) response.off('drain', this.onDrain);
     if (this.span !== null) endSpan(this.span, result);
     clearTimeout(this.timer);
+    clearTimeout(this.pauseTimer);
     // An incomplete attempt may finish inside a callback of its connection, so its release is deferred.
     if (this.isComplete) this.input.pool.release(this.lease, true);
     else queueMicrotask(() => this.input.pool.release(this.lease, false));
@@ -271,7 +283,10 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     else this.controller.abort(new Error('the client went away'));
   };
 
-  private readonly onDrain = (): void => this.controller?.resume();
+  private readonly onDrain = (): void => {
+    this.pauseTimer?.refresh();
+    this.controller?.resume();
+  };
 }
 
 /** Drops a non-ASCII reason phrase: undici reads UTF-8, but Node writes Latin-1. Programs ignore the phrase. */

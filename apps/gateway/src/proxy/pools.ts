@@ -11,7 +11,6 @@ import { toleratingContinue } from './unrequested-continue.js';
 export interface PoolLimits {
   readonly connectTimeoutMs: number;
   readonly headersTimeoutMs: number;
-  readonly bodyTimeoutMs: number;
   readonly connectionsPerMember: number;
 }
 
@@ -42,14 +41,14 @@ export class Pools {
     const known = this.kept.get(member.nodeId);
     if (known !== undefined && isSame(known, member)) return known.pool;
     if (known !== undefined) this.letGo(member.nodeId, known);
-    const { connectTimeoutMs, headersTimeoutMs, bodyTimeoutMs, connectionsPerMember } = this.limits;
+    const { connectTimeoutMs, headersTimeoutMs, connectionsPerMember } = this.limits;
     const { origin } = new URL(member.httpUrl);
     const options = {
       pipelining: 1,
       maxHeaderSize: RESPONSE_HEADERS_MAX,
       connect: toleratingContinue(this.connect ?? buildConnector({ timeout: connectTimeoutMs })),
       headersTimeout: headersTimeoutMs,
-      bodyTimeout: bodyTimeoutMs,
+      bodyTimeout: 0,
       keepAliveTimeout: KEEP_ALIVE_MS,
       keepAliveMaxTimeout: KEEP_ALIVE_MS_MAX,
     };

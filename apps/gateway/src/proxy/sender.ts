@@ -32,6 +32,8 @@ import { RequestBody } from './request-body.js';
 import { type Reachable, type ServiceReport, ServiceRouters } from './service-routers.js';
 
 export interface SenderLimits extends PoolLimits {
+  readonly bodyTimeoutMs: number;
+  readonly upgradeIdleMs: number;
   readonly streamAfterMs: number;
   readonly queueTimeoutMs: number;
   readonly viewStaleMs: number;
@@ -146,7 +148,7 @@ export class Sender {
     const { router, isSticky } = this.routers.of(service);
     const affinity = (route.sticky ?? isSticky) ? affinityOf(context) : null;
     const tries = this.triesOf(context, affinity);
-    const { streamAfterMs, queueTimeoutMs } = this.options.limits;
+    const { streamAfterMs, queueTimeoutMs, bodyTimeoutMs, upgradeIdleMs } = this.options.limits;
     let last: Sent & { kind: 'unanswered' } = { kind: 'unanswered', fault: '', isTimeout: false, wasSent: false };
     for (let chosen = tries.next(this.moment()); chosen !== null; chosen = tries.next(this.moment())) {
       const { nodeId, incarnation, tier } = chosen;
@@ -166,6 +168,7 @@ export class Sender {
         pool: this.pools.of(member),
         streamAfterMs,
         queueTimeoutMs,
+        eventPauseMsMax: context.route.bodyTimeoutMs ?? Math.max(bodyTimeoutMs, upgradeIdleMs),
         httpUrl: member.httpUrl,
         member: chosen,
         onHead,

@@ -152,6 +152,30 @@ test('an upload that falls silent is cut, which is no fault of the member', asyn
   expect(proxy.proxy.currentReport().members).toMatchObject([{ broken: 0 }]);
 });
 
+describe('an answer that pauses', () => {
+  const pausing =
+    (type: string): Parameters<typeof upstream>[0] =>
+    (_, response) => {
+      response.setHeader('Content-Type', type).write('first');
+      setTimeout(() => response.end('late'), 600);
+    };
+  const limits = { bodyTimeoutMs: 100, upgradeIdleMs: 30_000 };
+
+  test('goes on if it is an event stream', async () => {
+    const { proxy } = await shop([pausing('text/event-stream')], {}, limits);
+    expect(String((await proxy.ask('/shop')).body)).toBe('firstlate');
+  });
+
+  test.each([
+    ['is no event stream', 'text/plain', {}, limits],
+    ['outlasts a quiet WebSocket', 'text/event-stream', {}, { ...limits, upgradeIdleMs: 200 }],
+    ['outlasts the limit of its route', 'text/event-stream', { bodyTimeoutMs: 100 }, limits],
+  ])('is cut if it %s', async (_, type, route, ownLimits) => {
+    const { proxy } = await shop([pausing(type)], route, ownLimits);
+    await expect(proxy.ask('/shop')).rejects.toThrow('aborted');
+  });
+});
+
 test.each<[Partial<Route>, string, boolean]>([
   [{}, '/shop', true],
   [{}, '/api/logs', false],

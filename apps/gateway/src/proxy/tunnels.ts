@@ -32,7 +32,7 @@ export interface Tunnel {
 type Why = 'closed' | 'broken' | 'idle' | 'member-down' | 'member-left' | 'signed-out' | 'ending';
 
 /** Idle time before TCP keep-alive probes start. Milliseconds. */
-const KEEP_ALIVE_MS = 30_000;
+export const KEEP_ALIVE_MS = 30_000;
 /** A pause of this length counts as the end of a frame. Milliseconds. */
 const STILL_MS = 20;
 /** Maximum number of waits for such a pause. */
