@@ -192,7 +192,8 @@ const cases: readonly (readonly [name: string, node: Node, status: number, make:
     202,
     () => plain(LOGS, `[${times(2, () => `{"msg":"€${'x'.repeat(8 * MIB - 20)}"}`)}]`),
   ],
-  ['the most lines', 'producer-1', 202, () => plain(LOGS, `{"msg":"${'x'.repeat(2000)}"}\n`.repeat(10_000))],
+  ['the most records', 'producer-1', 202, () => plain(LOGS, '{"msg":"m"}\n'.repeat(1_000_000))],
+  ['the longest lines', 'producer-1', 202, () => plain(LOGS, `{"msg":"${'x'.repeat(2000)}"}\n`.repeat(10_000))],
   ["the Collector's batch in JSON", 'producer-1', 200, () => batch('JSON', 'large', 100, 31)],
   ["the Collector's batch in protobuf", 'producer-1', 200, () => packed(batch('protobuf', 'large', 1100, 31))],
   [

@@ -1,7 +1,7 @@
 /** The body of `POST /logs` in OpenAPI. */
 import { JSON_NESTING_MAX, logInputSchema } from '@muster/contracts';
 import { requestSchema } from '@muster/service-host';
-import { ITEMS_MAX, LINES_MAX } from './items.js';
+import { RECORDS_MAX } from '../publish/publish-request.js';
 import { LINE_TYPES, UNPACKERS } from './received-body.js';
 
 export const RULES = `
@@ -28,8 +28,8 @@ const line = {
   additionalProperties: true,
 };
 const item = { anyOf: [own, line] };
-const json = { schema: { oneOf: [item, { type: 'array', minItems: 1, maxItems: ITEMS_MAX, items: item }] } };
-const lines = { schema: { type: 'string', description: `One record per line, at most ${LINES_MAX}.` } };
+const json = { schema: { oneOf: [item, { type: 'array', minItems: 1, maxItems: RECORDS_MAX, items: item }] } };
+const lines = { schema: { type: 'string', description: `One record per line, at most ${RECORDS_MAX}.` } };
 
 export const LOGS_BODY = {
   required: true,

@@ -76,11 +76,11 @@ test("a client's own id, time, source and attributes are kept", () => {
 });
 
 const faults: ReadonlyArray<{ name: string; body: unknown; names: RegExp }> = [
-  { name: 'an empty array', body: [], names: /array is empty: send 1 to 1000/ },
+  { name: 'an empty array', body: [], names: /array is empty: send at least one/ },
   {
     name: 'too many records',
-    body: Array.from({ length: 1001 }, () => good),
-    names: /more than 1000 records: send at most 1000/,
+    body: Array.from({ length: 1_000_001 }, () => 0),
+    names: /more than 1000000 records: send at most 1000000/,
   },
   { name: 'no body', body: undefined, names: /the body is empty: send a record/ },
   { name: 'a string', body: 'hello', names: /\(body\): is "hello"/ },
@@ -191,7 +191,7 @@ test('a record per line is taken, under the name of JSON too, and a line at faul
       { message: 'b', level: 'info' },
     ]);
   expect(takeText('{"a":1}\n{"a"', true)).toMatchObject({ reason: expect.stringMatching(/^line 2 .*not valid JSON/) });
-  expect(takeText('{"a":1}\n'.repeat(10_001), true)).toMatchObject({ reason: expect.stringMatching(/at most 10000/) });
+  expect(takeText('{}\n'.repeat(1_000_001), true)).toMatchObject({ reason: expect.stringMatching(/at most 1000000/) });
 });
 
 test('nesting has a limit', () => {

@@ -53,8 +53,8 @@ export function* takeIn(
   context: IntakeContext,
 ): Generator<LogRecord, Refusal | null> {
   const problems: string[] = [];
-  for (const [index, span] of items.spans.entries()) {
-    const parsed = parseJsonBytes(items.bytes.subarray(...span));
+  for (const [index, start] of items.starts.entries()) {
+    const parsed = parseJsonBytes(items.bytes.subarray(start, items.ends[index]));
     if (parsed.kind === 'rejected')
       return { kind: 'unreadable', reason: `${placeOf(items, index)} is ${parsed.reason}` };
     const taken = take(parsed.value, context);

@@ -21,7 +21,7 @@ import { ReceivedBody } from './received-body.js';
 
 export interface LogsAccepted {
   readonly accepted: number;
-  /** In the order of the request. */
+  /** Those of the first records, in the order of the request. */
   readonly ids: readonly string[];
   readonly warning?: string;
 }
@@ -44,7 +44,7 @@ export class LogsController {
   })
   @ApiParameters(queryParameter('service', 'Service of the records that name none.', PARAMETER_SCHEMAS.service()))
   @ApiAcceptedResponse({
-    description: 'The bus has every record; `ids` in the order of the request.',
+    description: 'The bus has every record; `ids` holds those of the first 10,000, in order.',
     standardSchema: logsAcceptedSchema,
   })
   @ApiRefusals({
@@ -62,8 +62,13 @@ export class LogsController {
     const records = (): Iterable<LogRecord> => orThrow(takeIn(items, context), received);
     try {
       const { bytes, claim, warning } = received;
-      const ids = await publishRequest(this.publisher, { origin: 'http', bytes: bytes.length, records, claim });
-      return { accepted: ids.length, ids, ...(warning !== undefined && { warning }) };
+      const { count, ids } = await publishRequest(this.publisher, {
+        origin: 'http',
+        bytes: bytes.length,
+        records,
+        claim,
+      });
+      return { accepted: count, ids, ...(warning !== undefined && { warning }) };
     } catch (error) {
       throw withAdvice(error);
     }

@@ -9,15 +9,13 @@ import { readRequest } from './read-request.js';
 export interface OtlpContext {
   readonly nowUnixMs: number;
   readonly producerId: string;
-  /** A larger request could never be published, so its sender must not try it again. */
   readonly recordsMax: number;
 }
 
 /** Every record repeats the attributes of its resource, so records can be far larger than their request. */
 const CHARS_MAX = 32_000_000;
-/** Resources and scopes in one request. Each record may have its own. */
-const GROUPS_PER_RECORD_MAX = 2;
-const GROUPS_MAX_MIN = 100_000;
+/** Resources and scopes in one request. */
+const GROUPS_MAX = 100_000;
 /** The attributes that can name the source, in order of preference. */
 const SOURCES = ['k8s.pod.name', 'host.name', 'service.instance.id'];
 
@@ -26,7 +24,6 @@ export function* otlpRecords(
   { bytes, form }: ReceivedBody,
   { nowUnixMs, producerId, recordsMax }: OtlpContext,
 ): Generator<LogRecord | null> {
-  const groupsMax = Math.max(GROUPS_MAX_MIN, GROUPS_PER_RECORD_MAX * recordsMax);
   let [records, groups, chars] = [0, 0, 0];
   try {
     const request = openRequest('logs', form === 'protobuf' ? form : 'json', bytes);
@@ -34,11 +31,11 @@ export function* otlpRecords(
     yield null;
     for (const reading of readRequest(request, { nowUnixMs, isLocal: false })) {
       if (reading === null) {
-        if (++groups > groupsMax) throw tooLarge(`${groupsMax} resources and scopes`);
+        if (++groups > GROUPS_MAX) throw tooLarge(`${GROUPS_MAX} resources and scopes`);
         yield null;
         continue;
       }
-      if (++records > recordsMax) throw tooLarge(`${recordsMax} records (producer.inFlightMax)`);
+      if (++records > recordsMax) throw tooLarge(`${recordsMax} records`);
       chars += charsOf(reading);
       if (chars > CHARS_MAX)
         throw tooLarge(`${CHARS_MAX} characters, with the attributes of the resource in each record`);

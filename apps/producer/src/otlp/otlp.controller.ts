@@ -1,19 +1,18 @@
 /** `POST /v1/logs`: logs by OTLP/HTTP, answered only when the bus has them all. */
-import { Allow, ApiRefusals, AppError, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import { Allow, ApiRefusals, AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Body, Controller, HttpCode, Inject, Post, Res } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
 import { z } from 'zod';
 import type { ProducerConfig } from '../config.js';
 import { PROTOBUF_TYPE, ReceivedBody } from '../intake/received-body.js';
 import { LogPublisher } from '../publish/log-publisher.js';
-import { publishRequest } from '../publish/publish-request.js';
+import { publishRequest, RECORDS_MAX } from '../publish/publish-request.js';
 
 @Controller('v1/logs')
 export class OtlpController {
   constructor(
     @Inject(LogPublisher) private readonly publisher: LogPublisher,
     @Inject(SERVICE_HOST) private readonly host: ServiceHost,
-    @Inject(SERVICE_CONFIG) private readonly config: ProducerConfig,
   ) {}
 
   /** Success is an empty `ExportLogsServiceResponse`, in the encoding of the request. */
@@ -59,8 +58,7 @@ export class OtlpController {
         statusCode: 415,
       });
     const { otlpRecords } = await import('./otlp-records.js');
-    const recordsMax = this.config.producer.inFlightMax;
-    const context = { nowUnixMs: Date.now(), producerId: this.host.nodeId, recordsMax };
+    const context = { nowUnixMs: Date.now(), producerId: this.host.nodeId, recordsMax: RECORDS_MAX };
     const { bytes, claim } = body;
     const records = () => otlpRecords(body, context);
     await publishRequest(this.publisher, { origin: 'otlp', bytes: bytes.length, records, claim });

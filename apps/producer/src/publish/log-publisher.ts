@@ -35,6 +35,9 @@ export interface PublishCounts {
   readonly failed: number;
 }
 
+/** A slice has at most this many records. */
+export const SLICE_RECORDS = 10_000;
+
 type Slices = Iterable<readonly OutgoingRecord[]> | AsyncIterable<readonly OutgoingRecord[]>;
 
 export class LogPublisher {
@@ -62,10 +65,12 @@ export class LogPublisher {
     this.metrics.produced.inc({ origin }, count);
     const stopTimer = this.metrics.seconds.startTimer();
     const startedMs = performance.now();
-    this.inFlight += count;
+    // One slice is in flight at a time. No call is too large for an idle publisher, because its retries would never end.
+    const held = Math.min(count, SLICE_RECORDS, this.options.inFlightMax);
+    this.inFlight += held;
     let [stored, sent] = [0, 0];
     try {
-      this.refuseAboveLimit(count);
+      this.refuseAboveLimit(held);
       for await (const slice of slices) {
         sent += slice.length;
         await this.send(slice, origin);
@@ -80,7 +85,7 @@ export class LogPublisher {
       this.options.operation(false, { ms: performance.now() - startedMs, error });
       throw ofWholeCall(error, { count, stored, sent });
     } finally {
-      this.inFlight -= count;
+      this.inFlight -= held;
     }
     stopTimer();
     this.options.operation(true, { ms: performance.now() - startedMs });

@@ -6,7 +6,7 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { LogRecord, OutgoingRecord } from '@muster/contracts';
-import { type LogPublisher, type Origin, outgoingOf } from './log-publisher.js';
+import { type LogPublisher, type Origin, outgoingOf, SLICE_RECORDS } from './log-publisher.js';
 
 /** Makes the records anew at each call, and throws at a fault. Null marks work that gave no record. */
 export type RecordSource = () => Iterable<LogRecord | null>;
@@ -20,6 +20,10 @@ export interface PostedRequest {
   readonly claim: (bytes: number) => Promise<unknown>;
 }
 
+/** Shippers cannot split a batch, so this is more than the largest body holds of their shortest records. */
+export const RECORDS_MAX = 1_000_000;
+/** The answer lists no more ids, so that its size does not grow with the request. */
+const IDS_MAX = 10_000;
 /** Encoded records that are handed to the bus at once. Bytes. */
 const SLICE_BYTES = 2 * 1024 * 1024;
 /** A body up to this size is read without a pause. Bytes. */
@@ -32,16 +36,19 @@ const TURN_MS = 20;
 /** The memory to set aside for a body of this size: itself, and its encoded records. */
 export const workBytesOf = (bytes: number): number => bytes + Math.min(3 * bytes, 2 * SLICE_BYTES);
 
-/** Resolves with the ids of the records when the bus has them all. */
-export async function publishRequest(publisher: LogPublisher, request: PostedRequest): Promise<string[]> {
+/** Resolves when the bus has all records, with their number and the ids of the first ones. */
+export async function publishRequest(
+  publisher: LogPublisher,
+  request: PostedRequest,
+): Promise<{ count: number; ids: string[] }> {
   const { count, kept } = await firstPass(request);
   if (kept !== null) {
     if (count > 0) await publisher.publishSlices(count, [kept.records], request.origin);
-    return kept.ids;
+    return { count, ids: kept.ids };
   }
   const ids: string[] = [];
   await publisher.publishSlices(count, slicesOf(request.records, ids), request.origin);
-  return ids;
+  return { count, ids };
 }
 
 class Slice {
@@ -53,7 +60,7 @@ class Slice {
   add(record: LogRecord): void {
     const outgoing = outgoingOf(record);
     this.records.push(outgoing);
-    this.ids.push(record.id);
+    if (this.ids.length < IDS_MAX) this.ids.push(record.id);
     this.bytes += outgoing.value?.byteLength ?? 0;
   }
 }
@@ -69,7 +76,7 @@ async function firstPass({ bytes, records, claim }: PostedRequest): Promise<{ co
       count++;
       kept?.add(record);
     }
-    if (kept !== null && kept.bytes > keptBytesMax) {
+    if (kept !== null && (kept.bytes > keptBytesMax || count > SLICE_RECORDS)) {
       kept = null;
       // A small body can stand for large records: OTLP repeats the attributes of a resource in each.
       if (isSmall) await claim(2 * SLICE_BYTES);
@@ -84,7 +91,7 @@ async function* slicesOf(records: RecordSource, ids: string[]): AsyncGenerator<O
   let [slice, turnMs] = [new Slice(ids), performance.now()];
   for (const record of records()) {
     if (record !== null) slice.add(record);
-    if (slice.bytes >= SLICE_BYTES) {
+    if (slice.bytes >= SLICE_BYTES || slice.records.length === SLICE_RECORDS) {
       yield slice.records;
       slice = new Slice(ids);
     }

@@ -58,7 +58,9 @@ export function readObject(object: LogObject, context: TimeContext, readInner: (
     ambiguousTime: time === undefined ? ambiguousTime : undefined,
   };
   if (message === undefined) return reading;
-  if (WRAPPERS.has(message.name)) return unwrapped(reading, readInner(message.value));
+  // Vector, Filebeat and Logstash put a program's line into `message`. Unlike a logger, they add no level.
+  const isShipped = message.name === 'message' && level === undefined;
+  if (isShipped || WRAPPERS.has(message.name)) return unwrapped(reading, readInner(message.value));
   return TEMPLATES.has(message.name) ? rendered(reading, message, object) : reading;
 }
 

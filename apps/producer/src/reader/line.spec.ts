@@ -29,6 +29,13 @@ const objects: readonly Sample[] = [
   sample('pino', `{"level":40,"time":${at},"pid":7,"hostname":"h","msg":"slow"}`, 'warn', 'slow', at, {
     attributes: { pid: 7, hostname: 'h' },
   }),
+  sample(
+    'Vector, around a line of pino',
+    JSON.stringify({ message: `{"level":50,"time":${at},"msg":"no"}`, source_type: 'file', timestamp: at + 5000 }),
+    'error',
+    'no',
+  ),
+  sample('a logger whose message looks like a line', `{"level":"info","message":"ERROR x"}`, 'info', 'ERROR x', null),
   sample('bunyan', `{"name":"shop","level":50,"msg":"no","time":"${iso}","v":0}`, 'error', 'no'),
   sample('winston', `{"level":"warn","message":"full","service":"orders","timestamp":"${iso}"}`, 'warn', 'full', at, {
     service: 'orders',

@@ -6,7 +6,7 @@ import { logRecordSchema } from './log-record.js';
 /** The response of `POST /logs` at a producer, sent once the bus has the records. */
 export const logsAcceptedSchema = z.object({
   accepted: z.int().min(1),
-  /** In the order of the request. */
+  /** Those of the first 10,000 records, in the order of the request. */
   ids: z.array(z.string()),
   /** Present if the records have U+FFFD in place of bytes that could not be decoded. */
   warning: z.string().optional(),
