@@ -17,6 +17,8 @@ interface InnerClient {
 
 const ASSIGN_PARTITIONS = -175;
 const DEFAULT_SESSION_MS = 45_000;
+/** Under KIP-848, a consumer that gains no partition gets no event. Three of the broker's heartbeats are enough to gain one. */
+const SETTLED_AFTER_MS = 15_000;
 const REGEX_PREFIX = '^';
 
 const countsByMetadata = new WeakMap<Metadata, ReadonlyMap<string, number>>();
@@ -32,13 +34,23 @@ function countPartitions(metadata: Metadata | undefined, topic: string): number 
  * Returns a function that reads what the consumer holds. Call `followHolding` before the consumer runs, because only
  * the client's events show whether an empty assignment is final or part of a rebalance.
  */
-export function followHolding(inner: unknown, listHeld: () => readonly TopicPartition[]): () => Holding {
+export function followHolding(
+  inner: unknown,
+  listHeld: () => readonly TopicPartition[],
+  nowMs = (): number => performance.now(),
+): () => Holding {
   const client = inner as InnerClient;
   let isJoining = true;
-  client.on('rebalance', (error) => void (isJoining = fieldsOf(error).code !== ASSIGN_PARTITIONS));
+  let changedAtMs = nowMs();
+  client.on('rebalance', (error) => {
+    isJoining = fieldsOf(error).code !== ASSIGN_PARTITIONS;
+    changedAtMs = nowMs();
+  });
+  const isQuietlySettled = (): boolean =>
+    client.globalConfig?.['group.protocol'] === 'consumer' && nowMs() - changedAtMs >= SETTLED_AFTER_MS;
   return () => ({
     sessionMs: Number(client.globalConfig?.['session.timeout.ms'] ?? DEFAULT_SESSION_MS),
-    isJoining,
+    isJoining: isJoining && !isQuietlySettled(),
     subscribed: client.subscription().filter((topic) => !topic.startsWith(REGEX_PREFIX)),
     held: listHeld(),
     countPartitions: (topic) => countPartitions(client._metadata, topic),

@@ -4,6 +4,7 @@
  */
 import { isEnabled } from '../hooks/disabled.js';
 import { after, before, fieldsOf, type Method, oncePerPrototype, safely } from '../hooks/guards.js';
+import { type CronFields, findLongestPauseMs } from '../observe/cron-pauses.js';
 import { type Schedule, type ScheduledJob, scheduledJobs } from '../observe/scheduled-jobs.js';
 import { noteSchedule } from '../observe/subscriptions.js';
 import { Tasks } from '../observe/tasks.js';
@@ -11,7 +12,7 @@ import type { Integration } from './integration.js';
 
 /** Describes a job of the package `cron`. Before version 4, `isActive` is called `running`. */
 interface CronJob {
-  readonly cronTime: { readonly realDate?: boolean };
+  readonly cronTime: CronFields & { readonly realDate?: boolean };
   readonly isActive?: boolean;
   readonly running?: boolean;
   nextDate(): unknown;
@@ -73,7 +74,10 @@ function readCron({ ref, options }: Entry, hasRun: boolean): Schedule | undefine
   const runsOnce = cron.cronTime.realDate === true;
   if (runsOnce || (awaitsStart && !hasRun)) return undefined;
   if (!scheduleOfTime.has(cron.cronTime))
-    scheduleOfTime.set(cron.cronTime, { measureNextInMs: () => Number(cron.nextDate()) - Date.now() });
+    scheduleOfTime.set(cron.cronTime, {
+      measureNextInMs: () => Number(cron.nextDate()) - Date.now(),
+      pauseMsMax: findLongestPauseMs(cron.cronTime),
+    });
   return scheduleOfTime.get(cron.cronTime);
 }
 

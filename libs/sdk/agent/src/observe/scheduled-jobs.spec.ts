@@ -35,6 +35,14 @@ test.each([EACH_MINUTE, { everyMs: 60_000 }])(
   },
 );
 
+test('a scheduler that skips an hour is due after the longest pause of its expression', () => {
+  const job = declare({ measureNextInMs: () => 3_660_000 - nowMs, pauseMsMax: 60_000 });
+  takeAt(0);
+  nowMs = 60_000;
+  job?.begin()(false);
+  expect(takeAt(200_000)).toMatchObject([{ schedule: { dueInMs: -80_000 } }]);
+});
+
 test('a run that starts a moment early counts for its scheduled time, which is then no longer due', () => {
   const job = declare(EACH_MINUTE);
   takeAt(58_000);

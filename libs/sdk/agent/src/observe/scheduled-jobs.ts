@@ -5,8 +5,8 @@ import { safely } from '../hooks/guards.js';
 /** Holds what a scheduler says of one job. The same object must be returned until the schedule changes. */
 export type Schedule =
   | { readonly everyMs: number }
-  /** `measureNextInMs` may be slow, and may throw. */
-  | { readonly measureNextInMs: () => number };
+  /** `measureNextInMs` may be slow, and may throw. By its expression, the job never pauses longer than `pauseMsMax`. */
+  | { readonly measureNextInMs: () => number; readonly pauseMsMax?: number | undefined };
 
 const REPORT_EVERY_MS = 5000;
 /** The next time is not cached this soon after a run starts, because a timer may fire early, before its time has come. */
@@ -77,12 +77,14 @@ export class ScheduledJob {
   }
 
   private timeCalendar(
-    { measureNextInMs }: Exclude<Schedule, { everyMs: number }>,
+    { measureNextInMs, pauseMsMax = Infinity }: Exclude<Schedule, { everyMs: number }>,
     nowMs: number,
   ): NonNullable<JobReport['schedule']> {
     const mayBeEarly = nowMs - (this.startedAtMs ?? -Infinity) < EARLY_MS;
     if (this.dueAtMs === undefined || nowMs >= this.nextAtMs) this.nextAtMs = nowMs + (safely(measureNextInMs) ?? NaN);
-    const dueAtMs = this.dueAtMs ?? this.nextAtMs;
+    // Schedulers have skipped an hour or a day when the clocks change, and called that pause due.
+    const pausesFromMs = Math.max(this.scheduledAtMs, this.startedAtMs ?? 0, this.ended?.atMs ?? 0);
+    const dueAtMs = this.dueAtMs ?? Math.min(this.nextAtMs, pausesFromMs + pauseMsMax);
     if (!mayBeEarly) this.dueAtMs = dueAtMs;
     return { dueInMs: Math.round(dueAtMs - nowMs), nextInMs: Math.max(0, Math.round(this.nextAtMs - nowMs)) };
   }

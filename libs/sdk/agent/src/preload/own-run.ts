@@ -2,21 +2,21 @@
  * Reports this process as the run of a job, for as long as it may be such a run. A thread keeps reporting that the
  * process still runs, so that a kill is noticed. That thread never keeps the process alive.
  */
-import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { Worker } from 'node:worker_threads';
 import type { Ending } from '@muster/contracts';
 import { sendExitAndWait } from '../engine/engine-host.js';
 import { startWorker } from '../engine/start-worker.js';
-import { findDeclaredJob, type JobIdentity, nameJobAfterFile } from '../exits/job-names.js';
+import { findDeclaredJob, findManualJob, type JobIdentity, nameJobAfterFile } from '../exits/job-names.js';
 import { runDeliveryOf, runOf, senderOfRun } from '../exits/run-reports.js';
 import { failedStartOf, type Sender } from '../exits/sender.js';
-import { safely, type Undo } from '../hooks/guards.js';
+import type { Undo } from '../hooks/guards.js';
 import { isEmitWrapped, onProcess } from '../hooks/process-events.js';
 import { valueOf } from '../identity/variables.js';
 import { agentOptionsOf } from './agent-options.js';
 import type { Program } from './program.js';
 import { settingsOf } from './settings.js';
+import { isVisitor } from './visitor.js';
 
 /**
  * Says what a process has shown of itself so far. `none` means that it cannot be the run of a job, and the contract
@@ -26,13 +26,6 @@ export type Signs = 'script' | 'named' | 'server' | 'none';
 
 /** The report of a successful run delays its exit by at most this long, and only if the cluster does not answer. */
 const GOOD_END_MS_MAX = 1000;
-
-/** True if `docker exec` or an exec probe has started this process in a container, directly or through one shell. */
-function isVisitor(): boolean {
-  if (process.pid === 1 || process.ppid === 1) return false;
-  if (process.ppid === 0) return true;
-  return /^\d+ \((?:ba|da|a)?sh\) \S 0 /.test(safely(() => readFileSync(`/proc/${process.ppid}/stat`, 'utf8')) ?? '');
-}
 
 export class OwnRun {
   private reporting: { readonly worker: Worker; readonly sender: Sender; readonly identity: JobIdentity } | undefined;
@@ -103,7 +96,7 @@ export class OwnRun {
     const isMeantToJoin = valueOf(process.env, 'MUSTER_JOIN') === 'start';
     if (evidence === 'none' || isMeantToJoin || program.kind !== 'application') return undefined;
     if (process.send !== undefined || isVisitor()) return undefined;
-    return { job: nameJobAfterFile(program.path ?? program.file), evidence };
+    return { job: findManualJob(process.env, hostname()) ?? nameJobAfterFile(program.path ?? program.file), evidence };
   }
 
   /** Builds the sender of the reports. If nothing names the job's service, the job is a service of its own. */
