@@ -63,8 +63,17 @@ const jobSchema = z.object({
   startedAtUnixMs: unixMs.optional(),
   ended: z.object({ atUnixMs: unixMs, tookMs: sum, isFailed: z.boolean() }).optional(),
   dueAtUnixMs: unixMs.optional(),
+  goodRuns: z.object({ count: sum, longestMs: sum, longestAtUnixMs: unixMs }).optional(),
   isMissed: z.boolean(),
   learned: z.object({ stretches: z.array(z.tuple([unixMs, unixMs])), pausesMs: z.array(sum) }).optional(),
+});
+const failedRunsSchema = z.object({
+  count: sum,
+  firstAtUnixMs: unixMs,
+  atUnixMs: unixMs,
+  nodeId: z.string(),
+  lastWords: z.string(),
+  paging: z.string().optional(),
 });
 const programSchema = z.object({
   name,
@@ -74,15 +83,17 @@ const programSchema = z.object({
   wellFromUnixMs: unixMs.optional(),
   release: z.string().optional(),
   firstOfRelease: z.array(z.boolean()),
-  failed: z
-    .object({
-      count: sum,
-      firstAtUnixMs: unixMs,
-      atUnixMs: unixMs,
-      nodeId: z.string(),
-      lastWords: z.string(),
-      paging: z.string().optional(),
-    })
+  failed: failedRunsSchema.optional(),
+  hosts: z
+    .array(
+      z.object({
+        nodeId: z.string(),
+        runCount: sum,
+        atUnixMs: unixMs,
+        wellFromUnixMs: unixMs.optional(),
+        failed: failedRunsSchema.optional(),
+      }),
+    )
     .optional(),
   job: jobSchema,
 });

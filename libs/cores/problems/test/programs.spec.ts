@@ -184,6 +184,7 @@ describe.each([
 test('first runs that crash on their database are not resolved by time either', () => {
   const world = new ProgramWorld('named');
   for (let run = 0; run < 2; run++) {
+    world.host = `pod-${run}`;
     world.play({ ...THROWN, class: 'connect', via: 'postgres://db:5432' });
     world.run(10);
   }

@@ -7,6 +7,8 @@ export const THROWN: Ending = { cause: 'exception', code: 1, error: 'Error: the 
 
 export class ProgramWorld extends World {
   tags: Record<string, string> = { 'muster-program': 'invoices.js' };
+  /** The host of the next run. The pods of a CronJob have names of their own. */
+  host = 'app-1';
   private count = 0;
 
   constructor(public evidence = 'declared') {
@@ -16,9 +18,9 @@ export class ProgramWorld extends World {
   /** Starts a run, and lets it report for that time. Without an ending, it then falls silent. */
   play(ending: Ending | undefined, seconds = 0): void {
     const process = {
-      nodeId: `invoices-${++this.count}`,
+      nodeId: `invoices-${this.evidence === 'scheduled' ? this.count + 1 : this.host}`,
       service: 'billing',
-      incarnation: this.count,
+      incarnation: ++this.count,
       tags: this.tags,
     };
     const describe = (ageMs: number): RunReport['run'] => ({ job: 'invoices', evidence: this.evidence, ageMs });

@@ -46,6 +46,7 @@ export function findMissedSymptoms({ facts, past }: Context): MissedSymptom[] {
       const key = buildJobKey(service, missed.name);
       const isOld =
         missed.isProgram === true &&
+        missed.longestRunMs === undefined &&
         missed.sinceMs > JOB_LATE.learned.mostMs + RUN_FAILURE_KEPT_MS &&
         !past.open.has(key);
       if (isOld || isDealtWith(key, missed.dueAtUnixMs, facts)) return [];

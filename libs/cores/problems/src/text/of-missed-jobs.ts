@@ -1,5 +1,5 @@
-/** Words a scheduled job that has missed its time. */
-import { TimeZone } from '@muster/explain';
+/** Words a scheduled job that has missed its time, or whose run hangs. */
+import { formatMs, TimeZone } from '@muster/explain';
 import { formatResolveCommand } from '@muster/report-texts';
 import { formatWork } from '@muster/reports';
 import type { MissedSymptom } from '../symptoms/symptom.js';
@@ -10,7 +10,14 @@ const formatMoment = (unixMs: number): string =>
   `${TimeZone.find('UTC')?.formatMoment(1000 * Math.round(unixMs / 1000))} UTC`;
 
 export const wordMissedJob: Wording<'missed'> = ({ key, symptoms }) => {
-  const { service, name, startedAtUnixMs, dueAtUnixMs, isDeclared, isProgram } = (symptoms[0] as MissedSymptom).job;
+  const { job } = symptoms[0] as MissedSymptom;
+  const { service, name, startedAtUnixMs, dueAtUnixMs, isDeclared, isProgram, longestRunMs } = job;
+  if (longestRunMs !== undefined)
+    return {
+      title: `${service}: ${formatWork(name)} is not finishing`,
+      reason: `The run that began at ${formatMoment(startedAtUnixMs)} has not ended. The longest recent run took ${formatMs(longestRunMs)}.`,
+      advice: `Check what that run waits for, such as a lock or a call without a timeout. Then ${isProgram ? 'stop it' : `restart the member of ${service} that runs it`}. If it may take so long, run ${formatResolveCommand(key)}`,
+    };
   // An agent asks its scheduler some seconds after a run, so a very frequent job may have been due a little earlier.
   const expectation = isDeclared ? 'Its schedule demands the next run by' : 'Its earlier runs suggest the next one by';
   return {

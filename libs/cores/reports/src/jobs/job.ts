@@ -5,10 +5,18 @@
 import type { JobReport, JobStatus } from '@muster/contracts';
 import { type Finding, LifeCycle } from '../learning/life-cycle.js';
 import type { Loss } from '../ledger/loss.js';
-import { JOB_CATCH_UP_MS, JOB_LATE, JOB_REGULAR_MS, JOB_UNSEEN_MS, SAME_RUN_MS } from '../policy/index.js';
+import {
+  JOB_CATCH_UP_MS,
+  JOB_HANGS,
+  JOB_KEPT_MS,
+  JOB_LATE,
+  JOB_REGULAR_MS,
+  JOB_UNSEEN_MS,
+  SAME_RUN_MS,
+} from '../policy/index.js';
 import { LearnedSchedule, type StoredSchedule } from './learned-schedule.js';
 
-/** The runs of a job are absent. The loss began when the first of them was due. */
+/** The runs of a job are absent, or do not end. The loss began when the first of them was due to start, or to end. */
 export interface MissedJob extends Loss {
   readonly name: string;
   readonly startedAtUnixMs: number;
@@ -16,6 +24,8 @@ export interface MissedJob extends Loss {
   readonly isDeclared: boolean;
   /** True if each run is a process of its own. */
   readonly isProgram?: boolean;
+  /** This is set if the last run hangs, and holds the longest time that a good run has lately taken. */
+  readonly longestRunMs?: number;
 }
 
 interface JobState {
@@ -26,6 +36,8 @@ interface JobState {
   startedAtUnixMs?: number | undefined;
   ended?: JobStatus['ended'];
   dueAtUnixMs?: number | undefined;
+  /** Counts the good runs, and describes the longest recent one. */
+  goodRuns?: { count: number; longestMs: number; longestAtUnixMs: number } | undefined;
 }
 
 export interface StoredJob extends Readonly<JobState> {
@@ -34,6 +46,9 @@ export interface StoredJob extends Readonly<JobState> {
   readonly learned?: StoredSchedule | undefined;
 }
 
+/** Only the first lost run is known for certain, because the pauses of a schedule may differ. */
+const describeLoss = (sinceMs: number): Loss => ({ sinceMs, good: 0, lost: 1, share: 1, isLasting: true });
+
 export class Job {
   private readonly state: JobState;
   private readonly cycle: LifeCycle;
@@ -41,6 +56,8 @@ export class Job {
   /** Since this time, the job has been watched without a break. */
   private watchedFromUnixMs: number;
   private runningAtUnixMs = -Infinity;
+  /** No run has ended since the one that began at this time. A scheduler may start further ones beside it. */
+  private unendedFromUnixMs = Infinity;
   /** True while the due time is only the next one by the schedule, because earlier ones were not watched. */
   private isDueAssumed = false;
 
@@ -76,10 +93,24 @@ export class Job {
   findMiss(nowUnixMs: number): MissedJob | undefined {
     const { name, startedAtUnixMs, dueAtUnixMs } = this.state;
     if (!this.cycle.isOpen || startedAtUnixMs === undefined || dueAtUnixMs === undefined) return undefined;
-    const sinceMs = Math.max(0, nowUnixMs - dueAtUnixMs);
-    // Only the first missed run is known for certain, because the pauses of a schedule may differ.
-    const loss: Loss = { sinceMs, good: 0, lost: 1, share: 1, isLasting: true };
+    const loss = describeLoss(Math.max(0, nowUnixMs - dueAtUnixMs));
     return { ...loss, name, startedAtUnixMs, dueAtUnixMs, isDeclared: this.learned === undefined };
+  }
+
+  /** Returns the loss if a run that began at that time, and is still under way, takes far longer than any good one. */
+  findHang(startUnixMs = this.isRunning ? this.unendedFromUnixMs : Infinity): MissedJob | undefined {
+    const { name, goodRuns, seenAtUnixMs } = this.state;
+    if (goodRuns === undefined || goodRuns.count < JOB_HANGS.runs) return undefined;
+    const dueAtUnixMs = startUnixMs + JOB_HANGS.times * goodRuns.longestMs + JOB_HANGS.plusMs;
+    if (seenAtUnixMs < dueAtUnixMs) return undefined;
+    return {
+      ...describeLoss(seenAtUnixMs - dueAtUnixMs),
+      name,
+      startedAtUnixMs: startUnixMs,
+      dueAtUnixMs,
+      isDeclared: false,
+      longestRunMs: goodRuns.longestMs,
+    };
   }
 
   /** Takes what one process says of the job. */
@@ -92,7 +123,7 @@ export class Job {
     this.learned = report.schedule === undefined ? (this.learned ?? new LearnedSchedule()) : undefined;
     if (isNewRun) this.takeStart(startUnixMs, report.runs > 1 ? nowUnixMs - report.ageMs : startUnixMs);
     const hasLatestRun = startUnixMs >= (this.state.startedAtUnixMs ?? Infinity) - SAME_RUN_MS;
-    if (hasLatestRun) this.runningAtUnixMs = report.isRunning ? nowUnixMs : -Infinity;
+    if (hasLatestRun) this.takeProgress(report.isRunning === true, startUnixMs, nowUnixMs);
     if (report.schedule === undefined) this.followLearned(report, isNewRun, nowUnixMs);
     else this.followDeclared(report, report.schedule, hasLatestRun, nowUnixMs);
   }
@@ -157,11 +188,24 @@ export class Job {
     this.cycle.advance('usual', 0);
   }
 
+  private takeProgress(isRunning: boolean, startUnixMs: number, nowUnixMs: number): void {
+    const hasEndedSince = (this.state.ended?.atUnixMs ?? -Infinity) > this.unendedFromUnixMs;
+    if (!this.isRunning || hasEndedSince) this.unendedFromUnixMs = startUnixMs;
+    this.runningAtUnixMs = isRunning ? nowUnixMs : -Infinity;
+  }
+
   private takeEnd({ ended }: JobReport, nowUnixMs: number): void {
     if (ended === undefined) return;
     const { agoMs, tookMs, isFailed } = ended;
     const atUnixMs = nowUnixMs - agoMs;
-    if (atUnixMs > (this.state.ended?.atUnixMs ?? -Infinity)) this.state.ended = { atUnixMs, tookMs, isFailed };
+    const { state } = this;
+    const sinceLastMs = atUnixMs - (state.ended?.atUnixMs ?? -Infinity);
+    if (sinceLastMs > 0) state.ended = { atUnixMs, tookMs, isFailed };
+    if (sinceLastMs <= SAME_RUN_MS || isFailed) return;
+    const { count = 0, longestMs = 0, longestAtUnixMs = atUnixMs } = state.goodRuns ?? {};
+    const isLongest = tookMs >= longestMs || atUnixMs - longestAtUnixMs > JOB_KEPT_MS;
+    const longest = isLongest ? { longestMs: tookMs, longestAtUnixMs: atUnixMs } : { longestMs, longestAtUnixMs };
+    state.goodRuns = { count: count + 1, ...longest };
   }
 
   /**

@@ -16,23 +16,16 @@ import {
 } from '../policy/index.js';
 import { addPodToLastWords, formatEnding, SILENT_RUN } from '../processes/last-words.js';
 import { Job, type MissedJob, type StoredJob } from './job.js';
-
-/** These runs of a program have failed in a row. */
-export interface FailedRuns {
-  readonly count: number;
-  readonly firstAtUnixMs: number;
-  /** This field and the following ones are about the latest of the runs. */
-  readonly atUnixMs: number;
-  readonly nodeId: string;
-  readonly lastWords: string;
-  /** This is the value of its tag `paging`. */
-  readonly paging?: string | undefined;
-}
+import { type FailedRuns, hasBegunSince, ProgramHosts, type StoredHost } from './program-hosts.js';
 
 export interface FailedProgram extends FailedRuns {
   readonly name: string;
   /** True while a retry may still make up for the failure. */
   readonly awaitsRetry: boolean;
+  /** The last runs on these further hosts have failed too. */
+  readonly otherNodeIds: readonly string[];
+  /** True if the program is known to run on other hosts, whose good runs mend nothing. */
+  readonly isOfHost: boolean;
 }
 
 interface ProgramState {
@@ -46,11 +39,14 @@ interface ProgramState {
   release?: string | undefined;
   /** Says for each of the latest runs whether it was the first of its release. */
   firstOfRelease: readonly boolean[];
-  failed?: FailedRuns | undefined;
 }
 
 export interface StoredProgram extends Readonly<ProgramState> {
   readonly job: StoredJob;
+  /** This is the latest failure on any host. */
+  readonly failed?: FailedRuns | undefined;
+  /** Release 1.5 stores none. */
+  readonly hosts?: readonly StoredHost[] | undefined;
 }
 
 interface Run {
@@ -78,14 +74,20 @@ function describePod({ nodeId, service, incarnation, tags, run }: RunReport, now
 export class Program {
   private readonly state: ProgramState;
   private readonly job: Job;
+  private readonly hosts: ProgramHosts;
   private readonly running = new Map<number, Run>();
   private ended: number[] = [];
+  /** True if the latest run has shown that the program moves between hosts. */
+  private isMoving = false;
   private watched = { fromUnixMs: 0, untilUnixMs: 0 };
   /** This is the pod of the latest failed run. Kubernetes may know better why that run has ended. */
   failedPod: PodProcess | undefined;
 
-  constructor({ job, ...state }: StoredProgram) {
+  constructor({ job, failed, hosts, ...state }: StoredProgram) {
     this.state = state;
+    this.hosts = new ProgramHosts(
+      hosts ?? (failed ? [{ nodeId: failed.nodeId, runCount: 1, atUnixMs: failed.atUnixMs, failed }] : []),
+    );
     // A run that ends while Muster restarts is never reported, so no break counts as watched, however short it is.
     this.job = new Job({ ...job, seenAtUnixMs: 0 });
   }
@@ -96,7 +98,8 @@ export class Program {
   }
 
   get stored(): StoredProgram {
-    return { ...this.state, job: this.job.stored };
+    const { state, job, hosts } = this;
+    return { ...state, job: job.stored, failed: hosts.failures.at(-1), hosts: hosts.stored };
   }
 
   get status(): JobStatus {
@@ -108,31 +111,37 @@ export class Program {
     return this.state.isCertain || this.state.wellFromUnixMs !== undefined;
   }
 
-  /** True if a good run has begun after that time. A run beside a failed one does other work, and mends nothing. */
+  /** True if a good run has begun after that time, and no host has failed since without a good run of its own. */
   isWellSince(unixMs: number): boolean {
-    return (this.state.wellFromUnixMs ?? -Infinity) >= unixMs - RUN_CLOCK_SLACK_MS;
+    const hasFailedSince = this.hosts.failures.some(({ atUnixMs }) => hasBegunSince(atUnixMs, unixMs));
+    return !hasFailedSince && hasBegunSince(this.state.wellFromUnixMs, unixMs);
   }
 
   isForgotten(nowUnixMs: number): boolean {
     return this.running.size === 0 && nowUnixMs - (this.job.status.startedAtUnixMs ?? 0) > JOB_KEPT_MS;
   }
 
+  /** Of several hosts, the one that has failed last is described, unless only that one still awaits a retry. */
   findFailure(nowUnixMs: number): FailedProgram | undefined {
-    const { name, failed } = this.state;
+    const { failures, size } = this.hosts;
+    const recent = failures.filter(({ atUnixMs }) => nowUnixMs - atUnixMs <= RUN_FAILURE_KEPT_MS);
+    const failed = recent.findLast((runs) => !this.awaitsRetry(runs, nowUnixMs)) ?? recent.at(-1);
     if (failed === undefined) return undefined;
-    const agoMs = nowUnixMs - failed.atUnixMs;
-    const isRetrying = [...this.running.values()].some(({ startUnixMs }) => {
-      const pauseMs = startUnixMs - failed.atUnixMs;
-      return pauseMs >= -RUN_CLOCK_SLACK_MS && pauseMs < RUN_RETRY.beginsMs;
-    });
-    const awaitsRetry = failed.count === 1 && agoMs < (isRetrying ? RUN_RETRY.endsMs : RUN_RETRY.beginsMs);
-    const lastWords = addPodToLastWords(failed.lastWords, this.failedPod?.facts) ?? failed.lastWords;
-    return { ...failed, name, lastWords, awaitsRetry };
+    const pod = this.failedPod?.nodeId === failed.nodeId ? this.failedPod : undefined;
+    return {
+      ...failed,
+      name: this.state.name,
+      lastWords: addPodToLastWords(failed.lastWords, pod?.facts) ?? failed.lastWords,
+      awaitsRetry: this.awaitsRetry(failed, nowUnixMs),
+      otherNodeIds: recent.flatMap(({ nodeId }) => (nodeId === failed.nodeId ? [] : nodeId)),
+      isOfHost: size > 1 && !this.isMoving,
+    };
   }
 
   /** A program whose last run has failed has the worse problem already. */
   findMiss(nowUnixMs: number): MissedJob | undefined {
-    const missed = this.job.findMiss(nowUnixMs);
+    const oldestStartUnixMs = Math.min(...Array.from(this.running.values(), ({ startUnixMs }) => startUnixMs));
+    const missed = this.job.findHang(oldestStartUnixMs) ?? this.job.findMiss(nowUnixMs);
     return missed === undefined || this.job.status.ended?.isFailed ? undefined : { ...missed, isProgram: true };
   }
 
@@ -156,14 +165,21 @@ export class Program {
 
   /** Call this about once a second. */
   judge(nowUnixMs: number): void {
-    const { state, job } = this;
+    const { job } = this;
     this.endSilentRuns(nowUnixMs);
-    if (nowUnixMs - (state.failed?.atUnixMs ?? nowUnixMs) > RUN_FAILURE_KEPT_MS) state.failed = undefined;
     const starts = Array.from(this.running.values(), ({ startUnixMs }) => startUnixMs);
     if (starts.length > 0) this.tellJob(Math.max(...starts), nowUnixMs);
     const isRemoved = (job.findMiss(nowUnixMs)?.sinceMs ?? 0) > PROGRAM_MISSED_MS;
     if (isRemoved || this.runsWithReleases) job.retire();
     else job.judge(nowUnixMs);
+  }
+
+  private awaitsRetry({ count, atUnixMs, nodeId }: FailedRuns, nowUnixMs: number): boolean {
+    const isRetrying = [...this.running.values()].some(({ report, startUnixMs }) => {
+      const isRelated = report.nodeId === nodeId || this.hosts.isMoving(report);
+      return isRelated && hasBegunSince(startUnixMs, atUnixMs) && startUnixMs - atUnixMs < RUN_RETRY.beginsMs;
+    });
+    return count === 1 && nowUnixMs - atUnixMs < (isRetrying ? RUN_RETRY.endsMs : RUN_RETRY.beginsMs);
   }
 
   /** A migration runs once for each release, so it has no schedule, however regular the deployments are. */
@@ -186,20 +202,18 @@ export class Program {
 
   /** `lastWords` is undefined for a good run. */
   private end(run: Run, lastWords: string | undefined, nowUnixMs: number): void {
-    const { state } = this;
+    const { state, hosts } = this;
     const { report, startUnixMs, seenAtUnixMs: atUnixMs } = run;
     const isFailed = lastWords !== undefined;
     this.close(report.incarnation);
     this.tellJob(startUnixMs, nowUnixMs, { agoMs: nowUnixMs - atUnixMs, tookMs: atUnixMs - startUnixMs, isFailed });
-    if (!isFailed) {
+    this.isMoving = hosts.isMoving(report);
+    hosts.forgetOld(nowUnixMs);
+    if (lastWords === undefined) {
       state.wellFromUnixMs = Math.max(startUnixMs, state.wellFromUnixMs ?? 0);
-      if (this.isWellSince(state.failed?.atUnixMs ?? 0)) state.failed = this.failedPod = undefined;
-    } else if (!this.isWellSince(atUnixMs + RUN_CLOCK_SLACK_MS)) {
-      const { count = 0, firstAtUnixMs = atUnixMs } = state.failed ?? {};
-      const { nodeId, tags } = report;
-      state.failed = { count: count + 1, firstAtUnixMs, atUnixMs, nodeId, lastWords, paging: tags?.['paging'] };
-      this.failedPod = run.pod;
-    }
+      hosts.takeGoodRun(report, startUnixMs);
+      if (hosts.failures.length === 0) this.failedPod = undefined;
+    } else if (hosts.takeFailedRun(report, atUnixMs, lastWords)) this.failedPod = run.pod;
   }
 
   private close(incarnation: number): void {

@@ -306,6 +306,18 @@ describe('a job that runs each night at three', () => {
   });
 });
 
+test.each([true, false])('an hourly job of 10 s that hangs warns once; declared: %s', (isDeclared) => {
+  const service = new Service(createCalendar({ everyMs: HOUR }), isDeclared);
+  service.tookMs = 10 * SECOND;
+  service.run(5 * HOUR);
+  Object.assign(service, { tookMs: 3 * DAY, isStopped: true });
+  service.run(14 * MINUTE);
+  expect(service.warnings).toBe(0);
+  service.run(DAY);
+  expect(service.warnings).toBe(1);
+  expect(service.jobs.listMissed(service.nowUnixMs)).toMatchObject([{ longestRunMs: 10 * SECOND }]);
+});
+
 test('a job that stops itself after a few runs at the start is not missed', () => {
   const service = new Service(createCalendar({ everyMs: SECOND }));
   service.run(20 * SECOND, SECOND);

@@ -35,7 +35,7 @@ export class ServiceJobs {
   }
 
   listMissed(nowUnixMs: number): MissedJob[] {
-    return this.size === 0 ? [] : [...this.jobs.values()].flatMap((job) => job.findMiss(nowUnixMs) ?? []);
+    return this.size === 0 ? [] : [...this.jobs.values()].flatMap((job) => this.findLoss(job, nowUnixMs) ?? []);
   }
 
   /** Takes the jobs in a heartbeat, which may have none. A process that starts or stops only tells of its runs. */
@@ -54,6 +54,10 @@ export class ServiceJobs {
     this.removed.delete(job);
     job.take(report, nowUnixMs);
     return job;
+  }
+
+  private findLoss(job: Job, nowUnixMs: number): MissedJob | undefined {
+    return this.removed.has(job) ? undefined : (job.findMiss(nowUnixMs) ?? job.findHang());
   }
 
   private add(name: string, nowUnixMs: number): Job | undefined {

@@ -13,6 +13,11 @@ export const JOB_LATE = {
   declared: { leastMs: 45_000, mostMs: 15 * MINUTE_MS },
   learned: { leastMs: 5 * MINUTE_MS, mostMs: 2 * HOUR_MS },
 };
+/**
+ * After `runs` good runs, a run hangs once it has taken `times` as long as the longest of them, plus `plusMs`. The sum
+ * leaves room for a job that has mostly had nothing to do.
+ */
+export const JOB_HANGS = { runs: 3, times: 3, plusMs: 15 * MINUTE_MS };
 /** A job that stops sooner after its first run has never run regularly. It may have waited for something at the start. */
 export const JOB_REGULAR_MS = 40_000;
 /**
