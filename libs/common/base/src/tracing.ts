@@ -27,8 +27,6 @@ export interface Span {
 export interface Tracer {
   /** Continues the trace in `headers`, or begins one. Null if it is not sampled. */
   start(name: string, kind: SpanKind, headers?: ReceivedHeaders): Span | null;
-  /** The `traceparent` of the new trace that `start` has just declined. It tells others not to record it either. */
-  declined(): string;
 }
 
 /** There are several spans if a batch holds records of several traces. */

@@ -31,7 +31,6 @@ const propagator = new W3CTraceContextPropagator();
 
 export class SdkTracer implements Tracer {
   private readonly tracer: otel.Tracer;
-  private lastDeclined = otel.INVALID_SPAN_CONTEXT;
 
   constructor({ ratio, followsParent }: Sampling, { processor, ...shared }: Recording) {
     const root = new TraceIdRatioBasedSampler(ratio);
@@ -43,13 +42,7 @@ export class SdkTracer implements Tracer {
     const parent = propagator.extract(otel.ROOT_CONTEXT, headers, otel.defaultTextMapGetter);
     const offsetMs = clockOffsetMs();
     const span = this.tracer.startSpan(name, { kind: KINDS[kind], startTime: offsetMs + performance.now() }, parent);
-    if (span.isRecording()) return new SdkSpan(this.tracer, span, offsetMs);
-    this.lastDeclined = span.spanContext();
-    return null;
-  }
-
-  declined(): string {
-    return `00-${this.lastDeclined.traceId}-${this.lastDeclined.spanId}-00`;
+    return span.isRecording() ? new SdkSpan(this.tracer, span, offsetMs) : null;
   }
 }
 

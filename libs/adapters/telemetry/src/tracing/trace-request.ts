@@ -14,11 +14,8 @@ export function traceRequest(tracer: Tracer, request: IncomingMessage, response:
   const { method = '', url = '/' } = request;
   if (POLLED.test(url)) return;
   const span = tracer.start(method, 'server', request.headers);
-  if (span === null) {
-    // The proxy forwards raw headers. Without this one, the member would begin a trace that lacks the gateway.
-    if (request.headers['traceparent'] === undefined) request.rawHeaders.push('traceparent', tracer.declined());
-    return;
-  }
+  // A request that is not sampled gets no header, which would keep its member from making the spans that Muster counts.
+  if (span === null) return;
   spans.set(request, span);
   span.set({ 'http.request.method': method, 'url.path': pathOf(url) });
   response.on('close', () => {

@@ -84,14 +84,10 @@ test('the decision of the caller holds, unless the sampler ignores parents or th
   expect(tracing(0).tracer.start('a', 'server', parent('zz'))).toBeNull();
 });
 
-test('services that sample by ratio alone choose the same traces', () => {
+test('services that sample by ratio alone record the traces that the first one has chosen', () => {
   const [first, second] = [tracing(0.1, false).tracer, tracing(0.1, false).tracer];
-  const decisions = Array.from({ length: 2000 }, () => {
-    const span = first.start('a', 'client');
-    const next = second.start('b', 'server', span?.headers() ?? { traceparent: first.declined() });
-    return `${span !== null} ${next !== null}`;
-  });
-  expect(new Set(decisions)).toEqual(new Set(['true true', 'false false']));
+  const chosen = Array.from({ length: 2000 }, () => first.start('a', 'client')).filter((span) => span !== null);
+  expect(new Set(chosen.map((span) => second.start('b', 'server', span.headers()) !== null))).toEqual(new Set([true]));
 });
 
 test('the span of a request has its path and status, but not its query', async () => {
@@ -130,9 +126,9 @@ test('health checks are not traced', async () => {
   expect((await served(1, '/health/ready')).spans).toEqual([]);
 });
 
-test('a request that is not sampled says so to the next service', async () => {
+test('a request that is not sampled leaves that decision to the next service', async () => {
   const { rawHeaders } = await served(0, '/');
-  expect(rawHeaders.slice(-2).join(': ')).toMatch(/^traceparent: 00-[\da-f]{32}-[\da-f]{16}-00$/);
+  expect(rawHeaders.join()).not.toMatch(/traceparent/);
 });
 
 test('a failed call for a batch appears in each of its traces', async () => {
