@@ -10,6 +10,8 @@ import { readPem, secureContextOf } from './pem.js';
 export interface ClientTlsOptions {
   /** Authorities that signed the certificates of others. Default: those that Node knows. */
   readonly caFile?: string | undefined;
+  /** Returns the certificates of the authorities, in PEM, if there is no `caFile`. It is called once they are needed. */
+  readonly listAuthorities?: (() => string[]) | undefined;
   /** Client certificate and key, for servers that require one. */
   readonly certFile?: string | undefined;
   readonly keyFile?: string | undefined;
@@ -60,16 +62,17 @@ export class ClientTls {
 
   /** Like `connect`, but throws as long as the files have never been usable. */
   connectOrThrow(): TlsConnectOptions {
-    if (this.connect().secureContext === undefined && this.names.length > 0) this.latest = this.read();
+    const needsContext = this.names.length > 0 || this.options.listAuthorities !== undefined;
+    if (this.connect().secureContext === undefined && needsContext) this.latest = this.read();
     return this.latest;
   }
 
   private read(): TlsConnectOptions {
-    const { serverName } = this.options;
+    const { serverName, listAuthorities } = this.options;
     const texts = Object.fromEntries(this.names.map((name) => [KINDS[name], readPem(this.path(name), name)]));
     try {
       return {
-        secureContext: secureContextOf(texts),
+        secureContext: secureContextOf({ ...(listAuthorities && { ca: listAuthorities() }), ...texts }),
         ...(serverName === undefined ? {} : { servername: serverName }),
       };
     } catch (error) {

@@ -14,6 +14,8 @@ export type ExchangeOptions = ({ readonly timeoutMs: number } | { readonly signa
   readonly tls?: TlsConnectOptions | undefined;
   /** Size limit of the response, because any program may be listening at an address. */
   readonly bytesMax: number;
+  /** How the answer becomes its `text`. `latin1` keeps every byte. Default: `utf8`. */
+  readonly encoding?: 'utf8' | 'latin1';
   /**
    * Reuses connections from this pool or, with true, from the shared one. A server may close a connection just as it is
    * reused, so set this only for requests that can be repeated.
@@ -76,7 +78,7 @@ export function exchange(address: string | URL, options: ExchangeOptions): Promi
       );
     request.on('error', (error) => fail(proxy === null ? error : faultThrough(proxy, url, error)));
     request.on('response', (response) => {
-      textOf(response, bytesMax).then((text) => {
+      textOf(response, bytesMax, options.encoding).then((text) => {
         release();
         resolve({ status: response.statusCode ?? 0, headers: response.headers, text });
       }, fail);
@@ -85,7 +87,7 @@ export function exchange(address: string | URL, options: ExchangeOptions): Promi
   });
 }
 
-async function textOf(response: IncomingMessage, bytesMax: number): Promise<string> {
+async function textOf(response: IncomingMessage, bytesMax: number, encoding: BufferEncoding = 'utf8'): Promise<string> {
   const pieces: Buffer[] = [];
   let bytes = 0;
   for await (const piece of response as AsyncIterable<Buffer>) {
@@ -93,5 +95,5 @@ async function textOf(response: IncomingMessage, bytesMax: number): Promise<stri
     if (bytes > bytesMax) throw new Error(`its answer exceeds ${bytesMax} bytes`);
     pieces.push(piece);
   }
-  return Buffer.concat(pieces).toString('utf8');
+  return Buffer.concat(pieces).toString(encoding);
 }

@@ -5,7 +5,7 @@ import type { SecureContext } from 'node:tls';
 import { savedText } from '@muster/base';
 
 export interface PemTexts {
-  readonly ca?: string;
+  readonly ca?: string | string[];
   readonly cert?: string;
   readonly key?: string;
 }

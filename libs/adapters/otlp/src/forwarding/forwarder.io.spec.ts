@@ -13,13 +13,15 @@ import { Forwarder } from './forwarder.js';
 import type { Backend } from './sender.js';
 
 type Transport = OtlpExport['transport'];
-type Answer = 'takes' | 'is busy' | 'refuses' | 'hangs up' | 'is silent';
+type Answer = 'takes' | 'rejects some' | 'is busy' | 'refuses' | 'hangs up' | 'is silent';
 
 const STATUSES = {
-  http: { takes: 200, 'is busy': 503, refuses: 400 },
-  grpc: { takes: 0, 'is busy': 14, refuses: 3 },
+  http: { takes: 200, 'rejects some': 200, 'is busy': 503, refuses: 400 },
+  grpc: { takes: 0, 'rejects some': 0, 'is busy': 14, refuses: 3 },
 };
 const BODY = Buffer.from(Array.from({ length: 200_000 }, (_, index) => index % 251));
+/** Says that 7 spans are rejected, with the reason `ada`. */
+const PARTIAL_SUCCESS = Buffer.from('0a0708071203616461', 'hex');
 const cleanUps: (() => unknown)[] = [];
 afterEach(() => Promise.all(cleanUps.splice(0).map((cleanUp) => cleanUp())));
 
@@ -35,7 +37,8 @@ async function listen(transport: Transport, port: number, answers: Answer[] = []
     if (answer === 'hangs up') return hangUp();
     if (transport === 'http') response.statusCode = STATUSES.http[answer];
     else response.addTrailers({ 'grpc-status': STATUSES.grpc[answer] });
-    response.end(Buffer.alloc(5));
+    const message = answer === 'rejects some' ? PARTIAL_SUCCESS : Buffer.alloc(0);
+    response.end(transport === 'http' ? message : Buffer.concat([Buffer.of(0, 0, 0, 0, message.length), message]));
   };
   const plain = (): Server => (transport === 'http' ? createServer() : http2.createServer());
   const secure = (options: object): Server =>
@@ -91,6 +94,21 @@ describe.each<Transport>(['http', 'grpc'])('forwarding by %s', (transport) => {
     expect(received).toHaveLength(attempts);
   });
 
+  it('says once that the backend rejects a part, without its reason, and repeats nothing', async () => {
+    const port = await freePort();
+    const received = await listen(transport, port, ['takes', 'rejects some', 'rejects some']);
+    const { forward, allAnswered, lines } = forwarderTo(transport, `http://127.0.0.1:${port}`);
+    for (const lineCount of [0, 1, 1]) {
+      forward();
+      await allAnswered();
+      expect(lines).toHaveLength(lineCount);
+    }
+    expect([received.length, lines[0]]).toEqual([
+      3,
+      `the backend rejects a part of traces for 127.0.0.1:${port} (7 in one export); its own log may say why`,
+    ]);
+  });
+
   it('reaches a backend that starts late', async () => {
     const port = await freePort();
     const { forward, allAnswered, timers, lines } = forwarderTo(transport, `http://127.0.0.1:${port}`);
@@ -127,5 +145,12 @@ describe.each<Transport>(['http', 'grpc'])('forwarding by %s', (transport) => {
     trusting.forward();
     await trusting.allAnswered();
     expect(received).toHaveLength(1);
+    const listing = forwarderTo(transport, `https://127.0.0.1:${port}`, {
+      ...own,
+      listAuthorities: () => [String(ca)],
+    });
+    listing.forward();
+    await listing.allAnswered();
+    expect(received).toHaveLength(2);
   });
 });

@@ -4,6 +4,7 @@ import { systemTimers } from '@muster/base';
 import type { ClientTls } from '@muster/net';
 import type { OtlpExport, OtlpSignal } from '../otlp-export.js';
 import { attemptOf } from './grpc-status.js';
+import { ANSWER_BYTES_READ, countRejected } from './partial-success.js';
 import { passedHeaders } from './passed-headers.js';
 import { ANSWER_MS_MAX, type Attempt, type Sender } from './sender.js';
 
@@ -12,6 +13,9 @@ const METHODS: Readonly<Record<OtlpSignal, string>> = {
   metrics: '/opentelemetry.proto.collector.metrics.v1.MetricsService/Export',
   logs: '/opentelemetry.proto.collector.logs.v1.LogsService/Export',
 };
+
+/** A flag for compression and a length stand before each message. */
+const FRAME_BYTES = 5;
 
 export class GrpcSender implements Sender {
   private session: ClientHttp2Session | null = null;
@@ -38,19 +42,33 @@ export class GrpcSender implements Sender {
       };
       const deadline = systemTimers.wakeAfter(ANSWER_MS_MAX, giveUp, { holdsProcess: false });
       const answer: IncomingHttpHeaders = {};
+      let message = Buffer.alloc(0);
+      const conclude = (): void => {
+        const attempt = attemptOf(answer);
+        resolve(
+          attempt.outcome === 'taken'
+            ? { ...attempt, rejectedCount: countRejected(message.subarray(FRAME_BYTES)) }
+            : attempt,
+        );
+      };
       const note = (received: IncomingHttpHeaders): void => {
         Object.assign(answer, received);
         if (received['grpc-status'] === undefined) return;
-        resolve(attemptOf(answer));
+        // The last part of the message may still wait in the stream.
+        while (call.read() !== null);
+        conclude();
         // A backend may answer before it has read the whole message, and the rest would then wait for ever.
         call.close();
       };
       call.on('response', note).on('trailers', note).on('error', reject);
       call.on('close', () => {
         deadline.cancel();
-        resolve(attemptOf(answer));
+        conclude();
       });
-      call.resume().end(body);
+      call.on('data', (chunk: Buffer) => {
+        if (message.length < ANSWER_BYTES_READ) message = Buffer.concat([message, chunk]);
+      });
+      call.end(body);
     });
   }
 

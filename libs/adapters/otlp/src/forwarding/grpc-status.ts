@@ -1,6 +1,6 @@
 /** Reads from the answer to a gRPC call whether OTLP allows the export to be repeated, and when. */
 import type { IncomingHttpHeaders } from 'node:http2';
-import protobuf from 'protobufjs/minimal.js';
+import { messagesAt, numberAt } from './protobuf-fields.js';
 import type { Attempt } from './sender.js';
 
 const OK = '0';
@@ -9,8 +9,6 @@ const RESOURCE_EXHAUSTED = '8';
 const REPEATABLE = new Set(['1', '4', '10', '11', '14', '15']);
 /** gRPC reads these statuses of a proxy, which sends no gRPC status, as UNAVAILABLE. */
 const UNAVAILABLE_BY_HTTP = new Set([429, 502, 503, 504]);
-
-const WIRE_TYPE = { varint: 0, bytes: 2 };
 
 /** `answer` holds both the headers and the trailers. */
 export function attemptOf(answer: IncomingHttpHeaders): Attempt {
@@ -44,20 +42,3 @@ function retryDelayMsIn(base64: string): number | undefined {
 }
 
 const isRetryInfo = (type: Uint8Array): boolean => Buffer.from(type).toString().endsWith('/google.rpc.RetryInfo');
-
-const messagesAt = (message: Uint8Array, field: number): Uint8Array[] =>
-  valuesAt(message, field, WIRE_TYPE.bytes, (reader) => reader.bytes());
-
-const numberAt = (message: Uint8Array, field: number): number =>
-  valuesAt(message, field, WIRE_TYPE.varint, (reader) => reader.uint32())[0] ?? 0;
-
-function valuesAt<T>(message: Uint8Array, field: number, wireType: number, read: (reader: protobuf.Reader) => T): T[] {
-  const reader = protobuf.Reader.create(message);
-  const values: T[] = [];
-  while (reader.pos < reader.len) {
-    const tag = reader.uint32();
-    if (tag >>> 3 === field && (tag & 7) === wireType) values.push(read(reader));
-    else reader.skipType(tag & 7);
-  }
-  return values;
-}

@@ -1,6 +1,7 @@
 /** Sends exports to a backend by OTLP over HTTP. */
 import { type ClientTls, Connections, exchange, proxyOf } from '@muster/net';
 import type { OtlpExport } from '../otlp-export.js';
+import { countRejected } from './partial-success.js';
 import { passedHeaders } from './passed-headers.js';
 import { ANSWER_MS_MAX, type Attempt, type Sender } from './sender.js';
 
@@ -31,8 +32,10 @@ export class HttpSender implements Sender {
       holdsProcess: false,
       timeoutMs: ANSWER_MS_MAX,
       bytesMax: ANSWER_BYTES_MAX,
+      encoding: 'latin1',
     });
-    if (answer.status >= 200 && answer.status < 300) return { outcome: 'taken' };
+    if (answer.status >= 200 && answer.status < 300)
+      return { outcome: 'taken', rejectedCount: countRejected(Buffer.from(answer.text, 'latin1')) };
     const reason = `HTTP status ${answer.status}`;
     return REPEATABLE.has(answer.status)
       ? { outcome: 'repeat', reason, afterMs: delayMsOf(answer.headers['retry-after']) }

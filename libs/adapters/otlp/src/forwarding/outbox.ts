@@ -12,6 +12,8 @@ export const AGE_MS_MAX = 15 * 60_000;
 const QUIET_ROUNDS = 3;
 /** Each export counts at least this much, so that the limit in bytes also limits the number of empty exports. */
 const OVERHEAD_BYTES = 1024;
+/** Stands for a partial rejection among the reasons of refusals, so that it too is reported once. */
+const PARTLY = 'partly';
 
 export interface OutboxOptions {
   /** What messages call the exports and their backend, such as `traces to http://jaeger:4318`. */
@@ -119,6 +121,10 @@ export class Outbox {
     if (attempt.outcome === 'refused' && !this.reportedRefusals.has(attempt.reason)) {
       this.reportedRefusals.add(attempt.reason);
       say(`the backend refuses ${name} (${attempt.reason}); exports that it refuses are dropped`);
+    }
+    if (attempt.outcome === 'taken' && attempt.rejectedCount && !this.reportedRefusals.has(PARTLY)) {
+      this.reportedRefusals.add(PARTLY);
+      say(`the backend rejects a part of ${name} (${attempt.rejectedCount} in one export); its own log may say why`);
     }
     if (attempt.outcome !== 'taken' || this.held.length > 0) return;
     const { dropped, wasFailureReported } = this.episode;

@@ -13,7 +13,7 @@ export interface Backend {
 
 /** A reason never quotes the backend's answer, which may repeat the data of the export. */
 export type Attempt =
-  | { readonly outcome: 'taken' }
+  | { readonly outcome: 'taken'; readonly rejectedCount?: number }
   | { readonly outcome: 'refused'; readonly reason: string }
   | { readonly outcome: 'repeat'; readonly reason: string; readonly afterMs?: number | undefined };
 

@@ -34,7 +34,11 @@ describe('the former backend of a program', () => {
 
   it("has the certificates of its signal, else the general ones, from the program's folder", () => {
     const { backends } = backendsIn({ ENDPOINT: 'a:1', CERTIFICATE: 'a', LOGS_CERTIFICATE: 'b', CLIENT_KEY: 'key' });
-    expect(backends.traces?.tls).toEqual({ caFile: resolve('/app/a'), keyFile: resolve('/app/key') });
+    expect(backends.traces?.tls).toMatchObject({
+      caFile: resolve('/app/a'),
+      certFile: undefined,
+      keyFile: resolve('/app/key'),
+    });
     expect(backends.logs?.tls.caFile).toBe(resolve('/app/b'));
   });
 

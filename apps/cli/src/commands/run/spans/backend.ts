@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { isLoopback } from '@muster/net';
 import type { Backend, OtlpSignal } from '@muster/otlp';
+import { listAuthorities } from './trust-store.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -63,5 +64,10 @@ function tlsOf(env: Environment, signal: OtlpSignal, cwd: string): Backend['tls'
     const path = settingOf(env, signal, name)?.value;
     return path === undefined ? undefined : resolve(cwd, path);
   };
-  return { caFile: fileOf('CERTIFICATE'), certFile: fileOf('CLIENT_CERTIFICATE'), keyFile: fileOf('CLIENT_KEY') };
+  return {
+    caFile: fileOf('CERTIFICATE'),
+    listAuthorities: () => listAuthorities(env, cwd),
+    certFile: fileOf('CLIENT_CERTIFICATE'),
+    keyFile: fileOf('CLIENT_KEY'),
+  };
 }

@@ -12,11 +12,12 @@ test('a program without settings gets the endpoint, a short delay and a name, an
   });
 });
 
-test("the user's protocol, headers, delay and name are kept", () => {
+test("the user's protocol, headers, delay, name and wish for no TLS are kept", () => {
   const own = {
     OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc',
     OTEL_EXPORTER_OTLP_TRACES_PROTOCOL: 'http/protobuf',
     OTEL_EXPORTER_OTLP_HEADERS: 'api-key=k',
+    OTEL_EXPORTER_OTLP_INSECURE: 'True',
     OTEL_BSP_SCHEDULE_DELAY: '200',
     OTEL_SERVICE_NAME: 'mine',
   };

@@ -18,7 +18,9 @@ const hasAny = (env: Environment, pattern: RegExp): boolean =>
 
 /** The protocol stays the user's choice, because only they know which exporter is installed. */
 export function exportingTo(receiverUrl: string, service: string, env: Environment): Environment {
-  const kept = Object.entries(env).filter(([name]) => !ENDPOINT.test(name) && !TLS_SETTING.test(name));
+  // Some programs read `INSECURE` themselves, and speak TLS without it, whatever the scheme of the endpoint says.
+  const mayAskForTls = (name: string): boolean => TLS_SETTING.test(name) && !/^true$/i.test(env[name] ?? '');
+  const kept = Object.entries(env).filter(([name]) => !ENDPOINT.test(name) && !mayAskForTls(name));
   return {
     ...Object.fromEntries(kept),
     OTEL_EXPORTER_OTLP_ENDPOINT: receiverUrl,
