@@ -2,39 +2,20 @@
  * Records what real instrumentations export for the programs of the application `mixed`, without Muster in between.
  * The command line's quick tests replay the files.
  */
-import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { createServer as createHttp2Server } from 'node:http2';
-import type { AddressInfo } from 'node:net';
-import { hostname } from 'node:os';
-import { join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
-import { setTimeout as pause } from 'node:timers/promises';
-import { gzipSync } from 'node:zlib';
-import { ROOT } from '@muster/test-cluster';
 import { TestProcess, until } from '@muster/testing';
 import { MIXED } from '../corpus/applications/mixed.js';
 import type { Program } from '../corpus/deploy/application.js';
 import { withInstalled } from '../corpus/deploy/install.js';
 import { LocalDeployment } from '../corpus/deploy/local-deployment.js';
-import { rewriteTexts } from './rewrite-texts.js';
+import { ask, exportingTo, listen, record, type Recorded, WAIT_MS } from './recorder.js';
 
-const FOLDER = join(ROOT, 'apps', 'cli', 'testdata', 'exports');
-const WAIT_MS = 240_000;
-const BATCH_DELAY_MS = 500;
-const GRPC_FRAME_BYTES = 5;
 const BOOKING = { room: 7, guest: 'rosalind@example.com', nights: 2 };
 
-interface Scene {
-  /** The name of its file. */
-  readonly name: string;
+interface Scene extends Recorded {
   readonly program: string;
   readonly harm?: (deployment: LocalDeployment) => unknown;
   /** A path of `web`, with a body for a POST. */
   readonly requests: readonly (readonly [path: string, body?: object])[];
-  /** The scene is complete when the exports hold this text so many times. */
-  readonly until: readonly [text: string, times: number];
 }
 
 /** Each harm stays, and no scene makes spans in the program of a later scene. */
@@ -93,55 +74,12 @@ async function recordIn(folder: string): Promise<void> {
     exportsOf.set(program.name, received);
     await start(deployment, program, await listen(program.name === 'rates', received, cleanup), cleanup);
   }
-  mkdirSync(FOLDER, { recursive: true });
   for (const scene of SCENES) {
-    const request = await play(scene, deployment, exportsOf.get(scene.program) ?? []);
-    const file = gzipSync(rewriteTexts(request, (text) => withoutMachine(text, folder)));
-    writeFileSync(join(FOLDER, `${scene.name}.pb.gz`), file);
-    console.log(`${scene.name}: ${file.length} bytes`);
+    await record(scene, folder, exportsOf.get(scene.program) ?? [], async () => {
+      await scene.harm?.(deployment);
+      for (const [path, body] of scene.requests) await ask(deployment.firstOf('web').url + path, body);
+    });
   }
-}
-
-/** Resolves with one export: in protobuf, several exports in a row are one that has all their spans. */
-async function play(scene: Scene, deployment: LocalDeployment, received: Buffer[]): Promise<Buffer> {
-  received.length = 0;
-  await scene.harm?.(deployment);
-  for (const [path, body] of scene.requests) await ask(deployment.firstOf('web').url + path, body);
-  const [text, times] = scene.until;
-  const isComplete = (): boolean => Buffer.concat(received).toString().split(text).length > times;
-  await until(`the spans of ${scene.name} have come`, isComplete, WAIT_MS);
-  // A related span may end a moment later, and come with the next batch.
-  await pause(3 * BATCH_DELAY_MS);
-  return Buffer.concat(received);
-}
-
-const ask = (url: string, body?: object): Promise<string> =>
-  fetch(url, {
-    ...(body && { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
-    signal: AbortSignal.timeout(WAIT_MS),
-  }).then((answer) => answer.text());
-
-const withoutMachine = (text: string, folder: string): string =>
-  text === hostname()
-    ? 'host'
-    : text
-        .replaceAll(folder, '/app')
-        .replace(/[^\s"]*(?<!\/app\/venv)\/lib\/python3/g, '/usr/lib/python3')
-        .replace(/^\/.*\/bin\/java$/, '/usr/bin/java');
-
-/** Resolves with the endpoint of a backend that takes uncompressed traces. */
-async function listen(isGrpc: boolean, received: Buffer[], cleanup: AsyncDisposableStack): Promise<string> {
-  const take = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    received.push((await buffer(request)).subarray(isGrpc ? GRPC_FRAME_BYTES : 0));
-    response.setHeader('content-type', request.headers['content-type'] ?? '');
-    if (isGrpc) response.addTrailers({ 'grpc-status': '0' });
-    response.end(Buffer.alloc(isGrpc ? GRPC_FRAME_BYTES : 0));
-  };
-  const server = isGrpc ? createHttp2Server() : createServer();
-  server.addListener('request', (request: IncomingMessage, response: ServerResponse) => void take(request, response));
-  cleanup.defer(() => void server.close());
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 async function start(deployment: LocalDeployment, program: Program, endpoint: string, cleanup: AsyncDisposableStack) {
@@ -153,11 +91,7 @@ async function start(deployment: LocalDeployment, program: Program, endpoint: st
     ...deployment.env(),
     ...program.env,
     PORT: String(port),
-    OTEL_SERVICE_NAME: program.name,
-    OTEL_EXPORTER_OTLP_ENDPOINT: endpoint,
-    OTEL_METRICS_EXPORTER: 'none',
-    OTEL_LOGS_EXPORTER: 'none',
-    OTEL_BSP_SCHEDULE_DELAY: String(BATCH_DELAY_MS),
+    ...exportingTo(endpoint, program.name),
     // The first record may be sent before the listener has joined its group.
     SPRING_KAFKA_CONSUMER_AUTOOFFSETRESET: 'earliest',
     // Only Java's agent describes its machine.

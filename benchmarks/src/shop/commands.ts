@@ -20,8 +20,11 @@ export function addShopBenchmarks(
     .command('record-exports')
     .description('records the spans of Python, Java and Go that quick tests replay')
     .option('--installed <folder>', 'where the corpus has installed the application `mixed`')
-    .action(async ({ installed }: { installed?: string }) =>
-      (await import('../exports/record-exports.js')).recordExports(installed),
+    .option('--library', "record Django and Python's task queues instead")
+    .action(async ({ installed, library }: { installed?: string; library?: boolean }) =>
+      library
+        ? (await import('../exports/record-library.js')).recordLibrary()
+        : (await import('../exports/record-exports.js')).recordExports(installed),
     );
   program
     .command('corpus')

@@ -1,0 +1,17 @@
+"""The settings of Django."""
+
+import os
+from urllib.parse import urlsplit
+
+url = urlsplit(os.environ["DATABASE_URL"])
+SECRET_KEY, ALLOWED_HOSTS, ROOT_URLCONF, MIDDLEWARE = "unused", ["*"], "views", []
+DATABASES = {
+    "default": {
+        "ENGINE": "django.db.backends.postgresql",
+        "NAME": url.path[1:],
+        "USER": url.username,
+        "PASSWORD": url.password,
+        "HOST": url.hostname,
+        "PORT": url.port,
+    }
+}
