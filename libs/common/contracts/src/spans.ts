@@ -20,6 +20,8 @@ export interface Span {
   readonly traceId: string;
   readonly id: string;
   readonly parentId: string;
+  /** Is set if the span's flags say that its parent is in the same process. Older SDKs do not say. */
+  readonly isParentLocal?: true;
   readonly traceState: string;
   readonly name: string;
   readonly kind: 'internal' | 'server' | 'client' | 'producer' | 'consumer';

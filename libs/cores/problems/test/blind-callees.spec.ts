@@ -102,7 +102,7 @@ test.each(['bug', 'stopped database'])('the message about a %s says so only if i
     world.run(40);
     return world.open[0]?.reason;
   };
-  expect(tell([...NOT_IN_SPANS, 'full-counts'])).toContain('The counts from orders cover only a sample.');
+  expect(tell([...NOT_IN_SPANS, 'full-counts'])).toContain('The counts from orders may cover only a sample.');
   expect(tell(NOT_IN_SPANS)).not.toContain('sample');
 });
 

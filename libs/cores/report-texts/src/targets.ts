@@ -79,6 +79,8 @@ const MEANINGS = new Map([
   ['silent', 'work has timed out while this server sent nothing'],
   ['throttled', 'the server says that its rate limit is exceeded'],
   ['broken', 'the response broke off'],
+  ['no-span', 'their connections were closed without a span'],
+  ['unanswered', 'its span has no response, as when the page for errors fails too'],
   ['timeout', 'timed out without a response'],
 ]);
 

@@ -13,6 +13,7 @@ const NAMES = {
   userAgent: ['user_agent.original', 'http.user_agent'],
   host: ['server.address', 'net.peer.name', 'network.peer.address', 'net.sock.peer.addr', 'net.peer.ip'],
   port: ['server.port', 'net.peer.port', 'network.peer.port', 'net.sock.peer.port'],
+  peerPort: ['network.peer.port', 'net.sock.peer.port', 'net.peer.port', 'client.port'],
   user: ['user.id', 'enduser.id', 'enduser.pseudo.id', 'session.id'],
   // Python gives the proxy as the client's address, so the header comes first, if the program records it.
   clientAddress: [
@@ -38,6 +39,9 @@ const NAMES = {
   destination: ['messaging.destination.template', 'messaging.destination.name', 'messaging.destination'],
   recordKey: ['messaging.kafka.message.key', 'messaging.kafka.message_key'],
   messageOperation: ['messaging.operation.type', 'messaging.operation'],
+  messageStep: ['messaging.operation.name'],
+  task: ['celery.task_name', 'rq.job.function'],
+  retryReason: ['celery.retry.reason'],
   errorType: ['exception.type', 'error.type'],
   errorMessage: ['exception.message'],
   language: ['telemetry.sdk.language'],

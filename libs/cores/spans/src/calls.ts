@@ -5,7 +5,6 @@ import {
   CountedTarget,
   type ErrorReader,
   type Failure,
-  isAddress,
   OperationTable,
   type Origin,
   type RouteOf,
@@ -36,8 +35,6 @@ export interface CountedCall {
 /** Calls without an address are counted under this one, which is never reported. They still explain failed work. */
 const NO_ADDRESS = 'unknown';
 const METHODS_REMEMBERED = { count: 1000, ms: Infinity };
-/** Go's runtime names the address of a connection that it could not open in this form. */
-const DIALLED = /\bdial tcp (\S+:\d{1,5}): /;
 const OF_CONNECTING: ReadonlySet<unknown> = new Set(['connect', 'auth', 'overload']);
 
 export class Calls {
@@ -87,15 +84,16 @@ export class Calls {
   }
 
   /**
-   * Counts the error of some work against a known server, and returns that server, if the error shows that the work could
+   * Counts the error of some work against a server, and returns that server, if the error shows that the work could
    * not connect to it. Most drivers make no span of a connection.
    */
   blameUnreached(error: SpanError, nowMs: number): Origin | undefined {
     if (!OF_CONNECTING.has(error.class)) return undefined;
     const known = this.targets.list(error.driver).filter(({ isIgnored }) => !isIgnored);
     const named = selectNamed(known, error.text);
-    const [target, other] = named.length === 0 && error.driver !== undefined ? known : named;
-    if (target === undefined || other !== undefined) return undefined;
+    const candidates = named.length === 0 && error.driver !== undefined && !error.unreached ? known : named;
+    const target = candidates.length === 0 ? this.addUnreached(error, nowMs) : candidates[0];
+    if (target === undefined || candidates.length > 1) return undefined;
     const failure = failureOfError(error, 'connect');
     target.add(nowMs, 0, failure);
     return { target, failure };
@@ -121,6 +119,13 @@ export class Calls {
     return targets.length === 0 ? undefined : { upMs: Math.round(nowMs), spanMs, targets };
   }
 
+  /** A program that has started during an outage has made no call from which its database could be known. */
+  private addUnreached({ driver, unreached }: SpanError, nowMs: number): CountedTarget | undefined {
+    if (driver === undefined || unreached === undefined) return undefined;
+    const call = { scheme: driver, address: unreached, operation: '', error: undefined, failure: undefined };
+    return this.findOrAddTarget(call, nowMs);
+  }
+
   private findOrAddTarget(call: CallSpan, nowMs: number): CountedTarget {
     const { scheme, operation } = call;
     const address = this.findAddress(call, nowMs) ?? NO_ADDRESS;
@@ -136,8 +141,7 @@ export class Calls {
     if (method === undefined) return address;
     const earlier = this.addressesByMethod.get(method);
     if (address !== undefined && address !== earlier) this.addressesByMethod.set(method, address, nowMs);
-    const dialled = error?.class === 'connect' ? DIALLED.exec(error.text)?.[1] : undefined;
-    return address ?? earlier ?? (dialled !== undefined && isAddress(dialled) ? dialled : undefined);
+    return address ?? earlier ?? error?.unreached;
   }
 }
 

@@ -157,6 +157,85 @@ describe('failed work', () => {
   });
 });
 
+describe('a request without a sound status', () => {
+  const PANIC = { type: 'runtime.plainError', message: 'assignment to entry in nil map' };
+  const countFailed = (draft: Draft, hasError: boolean): number => {
+    const program = new Program();
+    return program.export(program.trace(draft).map((span) => ({ ...span, hasError }))).beat().failed;
+  };
+  const [GO, DJANGO] = ['go.opentelemetry.io/contrib/otelhttp', 'opentelemetry.instrumentation.django'];
+
+  test.each<[string, Draft, boolean, number]>([
+    ['a panic without a status', request(0, { scope: GO, exception: PANIC }), false, 1],
+    ['a panic beside the default status', request(200, { scope: GO, exception: PANIC }), false, 1],
+    ['an error beside the default status', request(200, { exception: MISSING_COLUMN }), true, 1],
+    ['a span that Django has left open', request(0, { scope: DJANGO }), false, 1],
+    ['a recorded exception that was handled', request(200, { exception: MISSING_COLUMN }), false, 0],
+    ['an exception that became a 403', request(403, { exception: { type: 'a.Denied', message: '' } }), true, 0],
+    ['no status and no exception', request(0), false, 0],
+  ])('has failed, or not, with %s', (_, draft, hasError, failed) => {
+    expect(countFailed(draft, hasError)).toBe(failed);
+  });
+
+  test.each([
+    ['/carts/ada', 'GET /carts/{id}'],
+    ['/carts/new', 'GET /carts/new'],
+    ['/carts/ada/items', 'GET /*'],
+  ])('on %s, whose span Go has not named, counts for %s', (path, route) => {
+    const ofGo = (name: string, given: string, more: Draft = {}): Draft => ({
+      ...more,
+      scope: GO,
+      name,
+      attributes: { 'http.method': 'GET', 'url.path': given },
+    });
+    const program = new Program(['/carts/new']).run(
+      ofGo('GET /carts/{id}', '/carts/7'),
+      ofGo('GET /carts/new', '/carts/new'),
+    );
+    expect(program.run(ofGo('GET', path, { exception: PANIC })).beat().routes).toMatchObject([{ route }]);
+  });
+
+  test('does not hide the later requests that Django puts below its span', () => {
+    const later = request(200, { scope: DJANGO, kind: 'internal' });
+    const results = new Program().run(request(0, { scope: DJANGO, children: [later, later] })).beat();
+    expect(results).toMatchObject({ count: 3, failed: 1 });
+  });
+});
+
+test.each([
+  ['redis', 'redis.exceptions.ReadOnlyError', "You can't write against a read only replica.", 'READONLY'],
+  ['redis', 'redis.exceptions.ResponseError', 'MISCONF Redis is configured to save RDB snapshots', 'MISCONF'],
+  ['redis', 'redis.exceptions.ResponseError', 'WRONGTYPE Operation against a key', undefined],
+  ['mysql', 'pymysql.err.OperationalError', "(1205, 'Lock wait timeout exceeded')", 'ER_LOCK_WAIT_TIMEOUT'],
+  ['mysql', 'MySQLdb.IntegrityError', '(1062, "Duplicate entry \'(1205,\'")', undefined],
+])('a call to %s with %s "%s" fails with the code %s', (system, type, text, code) => {
+  const attributes = { 'db.system': system, 'net.peer.name': 'db' };
+  const { calls } = new Program().run(query({ attributes, exception: { type, message: text } })).beat();
+  expect(calls?.map(({ failures }) => failures?.code)).toEqual([code]);
+});
+
+test.each([
+  ['shop.errors.SoldOut', [], 0],
+  ['requests.exceptions.HTTPError', [], 1],
+  ['ValueError', [], 1],
+  ['shop.errors.SoldOut', [query({ exception: MISSING_COLUMN })], 1],
+])('a task of the package shop that raises %s after the calls %j counts %d failures', (type, children, failed) => {
+  const task = { attributes: { 'celery.task_name': 'shop.tasks.add' }, exception: { type, message: 'no' }, children };
+  const [{ failed: counted = 0, refused = 0 } = {}] = routesOf(new Program().run({ kind: 'consumer', ...task }));
+  expect([counted, refused]).toEqual([failed, 1 - failed]);
+});
+
+test.each([
+  ['(?P<event>[^/]+)/$', '/<event>/'],
+  [String.raw`api/^devices/(?P<pk>[^/.)]+)\.(?P<format>(json|csv))/?$`, '/api/devices/<pk>.<format>/'],
+  [String.raw`^years/(\d{4})\Z`, '/years/<part>'],
+  ['orders/<int:id>', '/orders/<int:id>'],
+  ['GET /orders/{$}', '/orders/{$}'],
+])('the route %s reads %s', (route, path) => {
+  const draft = request(200, { attributes: { 'http.route': route } });
+  expect(routesOf(new Program().run(draft))).toMatchObject([{ of: `GET ${path}` }]);
+});
+
 describe('the place and the class of an error', () => {
   const describeError = (type: string, stacktrace: string) =>
     failuresOf(new Program().run(request(500, { exception: { type, message: 'outer', stacktrace } })));

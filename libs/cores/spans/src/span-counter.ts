@@ -10,8 +10,12 @@ import { Calls } from './calls.js';
 import type { Coverage } from './coverage.js';
 import { readError } from './errors/span-error.js';
 import { SPAN_LIMITS } from './limits.js';
-import { readWork } from './reading/work.js';
+import { GoRoutes } from './reading/go-routes.js';
+import { isRunOfJob, readMessage } from './reading/message.js';
+import { isOfServer, readServed, wasLeftOpen } from './reading/work.js';
 import { Recent } from './recent.js';
+import type { Connection } from './unfinished/connections.js';
+import { Unfinished } from './unfinished/unfinished.js';
 import { type Below, Work } from './work.js';
 
 export interface SpanSight {
@@ -39,6 +43,8 @@ export class SpanCounter {
   private readonly counter: Counter;
   private readonly calls: Calls;
   private readonly work: Work;
+  private readonly unfinished: Unfinished;
+  private readonly goRoutes: GoRoutes;
   private readonly counted = new Recent<true>(SPAN_LIMITS.repeated);
   private readonly belowByParent = new Recent<Below>(SPAN_LIMITS.waiting);
   /** A router and the server around it may each make a span of one request. The inner one has the route, and counts. */
@@ -54,6 +60,8 @@ export class SpanCounter {
     const routeOf: RouteOf = (work) => (work?.name === undefined ? {} : { route: names.showWork(work.name) });
     this.calls = new Calls(errors, routeOf, nowMs);
     this.work = new Work(this.counter, this.calls);
+    this.goRoutes = new GoRoutes(sight.isInProgram);
+    this.unfinished = new Unfinished(this.work, this.counter.routes);
   }
 
   add(spans: readonly Span[], now: Now): void {
@@ -67,9 +75,15 @@ export class SpanCounter {
     }
   }
 
+  /** Takes the connections of the program's port. Call it about once a second. */
+  look(connections: readonly Connection[], nowMs: number): void {
+    this.unfinished.look(connections, nowMs, this.sight.coverage.hasDroppedSpans(nowMs));
+  }
+
   /** Returns the results for one heartbeat, and the share of requests that has failed since the last one. */
   take(nowMs: number): { readonly results: Results | undefined; readonly errorRate: number } {
     const { counter, work } = this;
+    if (!this.sight.coverage.hasDroppedSpans(nowMs)) this.unfinished.markStuckWorker(nowMs);
     const errorRate = work.totals.takeErrorRate();
     counter.routes.keepBusiest(nowMs);
     const observed = {
@@ -89,29 +103,42 @@ export class SpanCounter {
     if (span.id !== '' && this.counted.get(key)) return;
     this.counted.set(key, true, nowMs);
     const below = this.belowByParent.take(key) ?? { calls: [], error: undefined };
-    if (span.kind === 'server' || span.kind === 'consumer') return this.addWork(span, below, nowMs);
+    this.unfinished.tasks.noteSpan(key);
+    if (isOfServer(span) || span.kind === 'consumer') return this.addWork(span, below, nowMs);
 
     // A library may make a span around that of its driver. The driver's span is the call.
     const call = span.kind === 'internal' || below.calls.length > 0 ? undefined : this.calls.count(span, nowMs);
     if (call !== undefined) {
       this.sight.coverage.seen.calls += 1;
       below.calls.push(call);
-    } else if (span.kind === 'internal') below.error = readError(span) ?? below.error;
+    } else if (isRunOfJob(span)) below.error = readError(span);
+    else if (span.kind === 'internal') below.error = readError(span) ?? below.error;
     if (span.parentId === '') for (const own of below.calls) this.work.noteOutcome(own, undefined, nowMs);
     else if (below.calls.length > 0 || below.error !== undefined) this.passUp(span, below, nowMs);
   }
 
-  private addWork(span: Span, below: Below, nowMs: number): void {
-    const { coverage, isInProgram } = this.sight;
-    const work = readWork(span, isInProgram);
-    if (work === undefined) return;
-    if (work.kind === 'message' && !coverage.canShowFailure(span)) return;
-    if (span.kind === 'server') {
-      if (span.parentId !== '') this.parentsOfWork.set(span.traceId + span.parentId, true, nowMs);
-      if (this.parentsOfWork.take(span.traceId + span.id)) return;
-    }
-    coverage.seen[work.kind === 'message' ? 'messages' : 'requests'] += 1;
+  private addWork(span: Span, { calls, error: inner }: Below, nowMs: number): void {
+    const { coverage } = this.sight;
+    const [own, isMessage] = [readError(span), span.kind === 'consumer'];
+    const below = { calls, error: own ?? inner };
+    const hasFailedCall = calls.some(({ failure }) => failure !== undefined);
+    const work = isMessage ? readMessage(span, below.error, hasFailedCall) : readServed(span, own, this.goRoutes);
+    const isWork = typeof work === 'object';
+    if (!isMessage && this.isAroundOther(span, isWork, nowMs)) return;
+    const wasLost = !isMessage && this.unfinished.noteServed(span, isWork, nowMs);
+    if (work === 'unknown') coverage.noteUncounted(span, nowMs);
+    if (!isWork || (isMessage && !coverage.canShowFailure(span, work.wrapsHandler === true, nowMs))) return;
+    coverage.noteWork(span);
+    if (isMessage) this.unfinished.tasks.noteEnd(work.name, calls, span.endUnixMs - span.startUnixMs, nowMs);
+    else if (!wasLost) this.work.countInTotals(work);
     this.work.count(span, work, below, nowMs);
+  }
+
+  /** True if the span only wraps that of the same request. Later requests may lie below one that was left open. */
+  private isAroundOther(span: Span, isWork: boolean, nowMs: number): boolean {
+    const { traceId, id, parentId } = span;
+    if (isWork && parentId !== '') this.parentsOfWork.set(traceId + parentId, true, nowMs);
+    return this.parentsOfWork.take(traceId + id) === true && !wasLeftOpen(span);
   }
 
   private passUp({ traceId, parentId }: Span, { calls, error }: Below, nowMs: number): void {
@@ -122,6 +149,8 @@ export class SpanCounter {
       if (below.calls.length < SPAN_LIMITS.callsOfWork) below.calls.push(call);
       else if (call.failure !== undefined) below.calls.splice(-1, 1, call);
     this.belowByParent.set(key, below, nowMs, Math.max(1, calls.length));
+    const call = calls.at(-1);
+    if (call !== undefined && !this.counted.get(key)) this.unfinished.tasks.noteCall(key, call, nowMs);
   }
 }
 

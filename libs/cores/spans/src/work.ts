@@ -2,7 +2,7 @@
 import type { Results, Span } from '@muster/contracts';
 import { CountedWork, type Counter, type Evidence, Statuses, Totals } from '@muster/counting';
 import type { Calls, CountedCall } from './calls.js';
-import { readError, type SpanError } from './errors/span-error.js';
+import type { SpanError } from './errors/span-error.js';
 import { readClient } from './reading/client.js';
 import type { WorkSpan } from './reading/work.js';
 import { Stalls } from './stalls.js';
@@ -10,7 +10,7 @@ import { Stalls } from './stalls.js';
 /** Holds what the spans below one span have shown. */
 export interface Below {
   readonly calls: CountedCall[];
-  /** The latest error of a span that is no call, such as that of a controller. */
+  /** The latest error of a span that is no call, such as that of a controller, or at last of the work itself. */
   error: SpanError | undefined;
 }
 
@@ -25,12 +25,21 @@ export class Work {
     private readonly calls: Calls,
   ) {}
 
-  count(span: Span, { name, kind, status, fault, isOpenEnded, topic }: WorkSpan, below: Below, nowMs: number): void {
+  /** Counts the span of a request in the totals of the member. */
+  countInTotals({ kind, status, fault }: WorkSpan): void {
+    this.totals.observe(fault === undefined, kind === 'request' && status >= 500 ? status : undefined);
+    this.statuses.add(status);
+  }
+
+  /** Counts work that has ended no span. It has no duration, because nobody knows when it began. */
+  countUnfinished(name: string, code: string, nowMs: number): void {
+    if (!name.startsWith('handler ')) this.totals.observe(false);
+    const work = Object.assign(new CountedWork(nowMs), { isTimed: false });
+    this.counter.routes.failed(name, nowMs, work, { class: code === 'hung' ? 'timeout' : 'other', code });
+  }
+
+  count(span: Span, { name, status, fault, isOpenEnded, topic }: WorkSpan, below: Below, nowMs: number): void {
     const { routes } = this.counter;
-    if (kind !== 'message') {
-      this.totals.observe(fault === undefined, kind === 'request' && status >= 500 ? status : undefined);
-      this.statuses.add(status);
-    }
     const work = new CountedWork(nowMs - (span.endUnixMs - span.startUnixMs));
     work.client = readClient(span);
     // A 404 for an unknown route adds no route to the table, because scanners ask for any number of paths.
@@ -46,7 +55,7 @@ export class Work {
       call.work.name = name;
       this.noteOutcome(call, work, nowMs);
     }
-    const error = readError(span) ?? below.error;
+    const { error } = below;
     if (fault !== undefined) {
       const failure = { class: error?.class ?? fault.class, code: fault.code ?? error?.code ?? error?.name ?? 'Error' };
       return routes.failed(name, nowMs, work, { ...failure, error }, this.gatherEvidence(error, below.calls, nowMs));

@@ -1,7 +1,7 @@
 /** Plays a program that exports spans, on virtual time. Its errors leave as they are, without redaction. */
 import { type Results, resultsSchema, type Span } from '@muster/contracts';
 import { type ErrorReader, WorkNames } from '@muster/counting';
-import { Coverage, SpanCounter, type SpanError } from '../src/index.js';
+import { type Connection, Coverage, SpanCounter, type SpanError } from '../src/index.js';
 
 const START_UNIX_MS = 1_800_000_000_000;
 
@@ -34,7 +34,7 @@ const errors: ErrorReader = {
 };
 
 export class Program {
-  readonly coverage = new Coverage(false);
+  readonly coverage = new Coverage('callers');
   nowMs = 0;
   private readonly counter: SpanCounter;
   private readonly resource = new Map([['telemetry.sdk.language', 'python']]);
@@ -86,6 +86,10 @@ export class Program {
   export(spans: readonly Span[]): this {
     this.counter.add(spans, { ms: this.nowMs, unixMs: START_UNIX_MS + this.nowMs });
     return this;
+  }
+
+  look(connections: readonly Connection[]): void {
+    this.counter.look(connections, this.nowMs);
   }
 
   run(...drafts: Draft[]): this {

@@ -1,6 +1,6 @@
 /** Tests `muster run --spans` with a small program that exports spans as OpenTelemetry would. */
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { freePort, Inbox, until } from '@muster/testing';
 import { NODE, type Preloaded, preloadFixture, ROOT } from '../testing/preloaded.js';
@@ -77,6 +77,25 @@ test('a sidecar reports the spans of a program that it did not start', async () 
   expect(await sidecar.ended()).toBe(0);
   server.close();
 });
+
+(process.platform === 'linux' ? test : test.skip)(
+  'a request that the program does not read fails in its heartbeats',
+  async () => {
+    const server = createServer({ pauseOnConnect: true }, (socket) => socket.unref()).listen(0, '127.0.0.1');
+    await once(server.unref(), 'listening');
+    const [port, spansPort] = [(server.address() as AddressInfo).port, await freePort()];
+    const sidecar = await run([...SPANS, '--host', '127.0.0.1', '--port', `${port}`, '--spans-port', `${spansPort}`]);
+    await sidecar.prints('joins the service');
+    connect(port, '127.0.0.1').end('GET / HTTP/1.0\r\n\r\n').unref();
+    await sidecar.beat(({ results }) => results?.routes !== undefined);
+    // The wrapper's own checks wait unread too, and must not count.
+    const routes = [{ route: 'unfinished requests', total: 1, failures: { code: 'hung' } }];
+    expect(sidecar.coordinator.beats.find(({ results }) => results?.routes)?.results?.routes).toMatchObject(routes);
+    sidecar.process.signal('SIGTERM');
+    expect(await sidecar.ended()).toBe(0);
+    server.close();
+  },
+);
 
 test.each([
   ['fails', [NODE, '-e', 'process.exit(3)'], 3],

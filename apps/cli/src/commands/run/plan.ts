@@ -36,6 +36,7 @@ export interface RunPlan {
   readonly agent: AgentOptions;
   /** Null if the program takes no requests. */
   readonly address: string | null;
+  readonly listensAt: { readonly host: string; readonly port: number } | undefined;
   readonly checks: readonly (CheckTarget & { readonly name: string })[];
   readonly checkIntervalMs: number;
   readonly leaveDelayMs: number;
@@ -99,6 +100,7 @@ export async function planOf(context: CliContext, flags: RunFlags, command: read
       },
     },
     address,
+    listensAt: port === undefined ? undefined : { host, port },
     checks: urls.map((url, index) => ({
       name: `${new URL(url).protocol.replace(/s?:/, '')}${index === 0 ? '' : `-${index + 1}`}`,
       url,

@@ -24,7 +24,7 @@ interface Scalar {
 }
 type Field = readonly [name: string, type: Scalar | Message, repeated?: 'repeated'];
 
-const [VARINT, FIXED_64] = [0, 1];
+const [VARINT, FIXED_64, FIXED_32] = [0, 1, 5];
 export const DELIMITED = 2;
 
 const bytesAs = (encoding: BufferEncoding): Scalar => ({
@@ -68,6 +68,7 @@ export const MESSAGES: Readonly<Record<Message, Readonly<Record<number, Field>>>
     9: ['attributes', 'pair', 'repeated'],
     11: ['events', 'event', 'repeated'],
     15: ['status', 'status'],
+    16: ['flags', { wireType: FIXED_32, read: (reader) => reader.fixed32() }],
   },
   event: { 2: ['name', TEXT], 3: ['attributes', 'pair', 'repeated'] },
   status: { 2: ['message', TEXT], 3: ['code', INTEGER] },

@@ -31,6 +31,7 @@ describe.each(['json', 'protobuf'] as const)('in %s', (encoding) => {
         traceId: '0af7651916cd43dd8448eb211c80319c',
         id: 'b7ad6b7169203331',
         parentId: '00f067aa0ba902b7',
+        isParentLocal: true,
         traceState: 'ot=th:8',
         name: 'GET /orders/<int:n>',
         kind: 'server',

@@ -9,6 +9,8 @@ import { type Fields, isObject, listIn, objectIn } from './part.js';
 /** The kinds by their numbers. An unspecified or unknown kind counts as internal. */
 const KINDS = ['internal', 'internal', 'server', 'client', 'producer', 'consumer'] as const;
 const STATUS_ERROR = 2;
+/** Two bits of a span's flags say whether it is known where its parent is, and whether that is another process. */
+const PARENT_FLAGS = { mask: 0x3_00, local: 0x1_00 };
 const NO_ATTRIBUTES: SpanAttributes = new Map();
 
 /** Throws an `OtlpRefusal`, and nothing else, if the bytes are not such a request or exceed a limit. */
@@ -58,6 +60,7 @@ function spanOf(span: Fields, resource: SpanAttributes, scope: string): Span {
     traceId: idIn(span, 'traceId'),
     id: idIn(span, 'spanId'),
     parentId: idIn(span, 'parentSpanId'),
+    ...((numberIn(span, 'flags') & PARENT_FLAGS.mask) === PARENT_FLAGS.local && { isParentLocal: true }),
     traceState: textIn(span, 'traceState'),
     name: textIn(span, 'name'),
     kind: KINDS[numberIn(span, 'kind')] ?? 'internal',

@@ -118,3 +118,6 @@ export const readErrorClass = ({ error = '' }: Pick<Failures, 'error'>): string 
 
 /** True if the text that release 1.3 has stored about an affected service says that the service has crashed. */
 export const readsAsCrashed = ({ effect }: { readonly effect: string }): boolean => effect.includes('crashed');
+
+/** A wrapper reports the requests that reach its program's port, and end no span, as failures of this route. */
+export const UNFINISHED_REQUESTS = 'unfinished requests';

@@ -2,7 +2,19 @@
  * Holds the one table by which lost good work is rated. It reads how much is lost and by whom, and never how or why:
  * every form of loss, and missing replies too, meet the same rows.
  */
-import { findLeast, type Form, HANDFUL, isHandler, ORDINARY_SHARE, OUTAGE_KEPT, sumBy } from '@muster/reports';
+import {
+  FAILURES_MIN,
+  findLeast,
+  type Form,
+  HANDFUL,
+  isHandler,
+  ORDINARY_SHARE,
+  OUTAGE_KEPT,
+  sumBy,
+} from '@muster/reports';
+import type { Facts } from '../input/facts.js';
+import { hasPartialCounts } from '../input/observation.js';
+import { UNFINISHED_REQUESTS } from '../input/prose.js';
 import type { LossSymptom } from '../symptoms/loss.js';
 import type { Harm, HarmKind } from './harm.js';
 
@@ -17,6 +29,8 @@ export interface LostWork {
   readonly ofService?: number;
   /** So many clients are hurt, while several times as many use the series. It is absent if that is not known. */
   readonly ofManyClients?: number | undefined;
+  /** True if the count is that of a sample, so that far more work may be lost. */
+  readonly isThinned?: boolean;
   /** True if the loss may be intended, or if the figures leave it in doubt. */
   readonly isInDoubt?: boolean;
 }
@@ -29,7 +43,10 @@ const MANY_REFUSALS = findLeast('rejected', 'replaced').count;
 const ROWS: readonly (readonly [applies: (lost: LostWork) => boolean, extent: Extent])[] = [
   [({ isInDoubt = false }) => isInDoubt, 'part'],
   // A few refusals may be the mistakes of users, so it takes more of them, and of their clients, than of failures.
-  [({ count, isFailure }) => count < (isFailure ? HANDFUL : MANY_REFUSALS), 'part'],
+  [
+    ({ count, isFailure, isThinned }) => count < (isFailure ? (isThinned ? FAILURES_MIN : HANDFUL) : MANY_REFUSALS),
+    'part',
+  ],
   [({ ofManyClients = Infinity, isFailure }) => ofManyClients < (isFailure ? 2 : HANDFUL), 'part'],
   [({ ofService = 0 }) => ofService >= ORDINARY_SHARE, 'outage'],
   [({ ofSeries = 0 }) => ofSeries > 1 / 2, 'outage'],
@@ -50,7 +67,7 @@ const HARMS: Readonly<Record<Form, Readonly<Record<Extent, HarmKind>>>> = {
 export const isOutage = (lost: LostWork): boolean => ROWS.find(([applies]) => applies(lost))?.[1] === 'outage';
 
 /** Rates what one series loses in one form. `symptoms` holds the parts of that loss on all members. */
-export function rateLoss(symptoms: readonly LossSymptom[], wasOutage: boolean): Harm {
+export function rateLoss(symptoms: readonly LossSymptom[], wasOutage: boolean, facts: Facts): Harm {
   const first = symptoms[0] as LossSymptom;
   const { key, route, form, shareOfService = 0 } = first;
   if (isHandler(route) && symptoms.some((symptom) => symptom.form === 'failed' && symptom.isStuck))
@@ -68,10 +85,14 @@ export function rateLoss(symptoms: readonly LossSymptom[], wasOutage: boolean): 
   const pages = isOutage({
     count,
     isFailure: form !== 'rejected',
+    isThinned: hasPartialCounts(first.service.expected, facts),
     ofSeries: share / leeway,
     ofService: form === 'failed' ? 0 : shareOfService / leeway,
     ofManyClients: first.loss.clients?.ofMany,
     isInDoubt: symptoms.every(({ isInDoubt }) => isInDoubt),
   });
-  return { key, route, kind: HARMS[form][pages ? 'outage' : 'part'], lostShare: count < HANDFUL ? 0 : share };
+  const kind = HARMS[form][pages ? 'outage' : 'part'];
+  // Unfinished requests belong to no route, and only the totals of the service say which share they are.
+  if (route === UNFINISHED_REQUESTS) return { key, kind: pages ? 'work-hangs' : kind };
+  return { key, route, kind, lostShare: count < HANDFUL ? 0 : share };
 }

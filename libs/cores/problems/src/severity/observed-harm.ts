@@ -50,7 +50,8 @@ export function assessHarm(key: string, symptoms: readonly Symptom[], context: C
     if (symptom.kind === 'unheld') return assessUnheldPartitions(symptom, context.facts, wasCritical);
     return symptom.kind === 'loss' ? [] : { key, kind: assessSymptom(symptom, context.facts) };
   });
-  for (const ofSeries of Map.groupBy(losses, identifyLoss).values()) harms.push(rateLoss(ofSeries, wasCritical));
+  for (const ofSeries of Map.groupBy(losses, identifyLoss).values())
+    harms.push(rateLoss(ofSeries, wasCritical, context.facts));
   // A mark outlasts its failures, and must not make a page of those that were none.
   if (filterByKind('failed', losses).some((work) => failsOnLastMember(work) && (wasCritical || !work.isLeftOver)))
     harms.push({ key, kind: 'route-fails' });

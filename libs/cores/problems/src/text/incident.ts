@@ -124,7 +124,7 @@ function formatPartialCounts({ incident, topology, facts }: WordingContext): str
   const keys = new Set([incident, ...incident.symptoms].map(({ key }) => key));
   const services = [...keys].flatMap((key) => topology.findServiceByKey(key) ?? []);
   const names = services.filter(({ expected }) => hasPartialCounts(expected, facts)).map(({ name }) => name);
-  return names.length === 0 ? '' : `The counts from ${formatNames(names)} cover only a sample. `;
+  return names.length === 0 ? '' : `The counts from ${formatNames(names)} may cover only a sample. `;
 }
 
 function formatUnrelatedCalls({ unrelatedCalls }: RatedIncident): string {

@@ -19,6 +19,7 @@ import * as places from './of-places.js';
 import { wordSlowdown } from './of-slowdowns.js';
 import * as steps from './of-steps.js';
 import * as targets from './of-targets.js';
+import { wordWorkOrUnfinished } from './of-unfinished.js';
 import * as work from './of-work.js';
 import { withCalleeRelease, withRelease } from './rollouts.js';
 import type { CauseContext, Wording, Words } from './words.js';
@@ -44,7 +45,7 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   zone: places.wordZone,
   place: places.wordPlace,
   check: places.wordCheck,
-  work: withRelease(work.wordWork),
+  work: withRelease(wordWorkOrUnfinished),
   version: work.wordVersion,
   client: withRelease(work.wordClient),
   handler: work.wordHandler,

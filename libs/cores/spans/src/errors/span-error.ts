@@ -1,10 +1,20 @@
 /** Reads and classifies the error of a span. It is classified before it is redacted, which would remove the reason. */
 import type { FailureClass, Span, SpanAttributes } from '@muster/contracts';
-import { classOfSqlState, copyText } from '@muster/counting';
+import { classOfSqlState, copyText, isAddress } from '@muster/counting';
 import { SPAN_LIMITS } from '../limits.js';
 import { readText } from '../attributes.js';
-import { type Raised, readStack } from './stacks.js';
-import { CANCELLATION, DRIVERS, lookUp, SQLSTATES, SYSTEM_ERRORS, SYSTEM_TYPES, TYPES } from './tables.js';
+import { type Raised, readStack, type Stack } from './stacks.js';
+import {
+  CANCELLATION,
+  DRIVERS,
+  lookUp,
+  REPLIES,
+  SQLSTATES,
+  SYSTEM_ERRORS,
+  SYSTEM_TYPES,
+  TYPES,
+  UNREACHED,
+} from './tables.js';
 
 /** Describes the innermost cause of an error, because wrappers say less and quote more. */
 export interface SpanError {
@@ -22,7 +32,12 @@ export interface SpanError {
   readonly statements: readonly string[];
   /** The scheme of the database whose driver has raised the error. */
   readonly driver: string | undefined;
+  /** The `HOST:PORT` to which a runtime or driver says that it could not connect. */
+  readonly unreached: string | undefined;
   readonly isCancellation: boolean;
+  /** The top package of the class, if the class has one, has no known meaning and wraps no other error. */
+  readonly package: string | undefined;
+  readonly isRaisedByApplication: boolean;
 }
 
 type Meaning = Pick<SpanError, 'class' | 'code'> & { readonly words?: string };
@@ -37,6 +52,9 @@ const GO_PLAIN_TYPE = /^$|^\*(?:errors|fmt|status)\./;
 const LEAD = /^(?:connection (?:to server|failed).*?FATAL: +|(?:ERROR|FATAL|pq): +)/;
 const SQLSTATE_IN_TEXT = /\(SQLSTATE ([\dA-Z]{5})\)/;
 
+/** Celery records no exception of a task that it will run again, but quotes it in the reason. */
+const RETRIED = /^Retry (?:in|at) [^(]*: (\w+)\((.*)\)$/s;
+
 const cutToLine = (text: string): string => text.trimStart().slice(0, MESSAGE_LENGTH_MAX).split('\n', 1)[0] ?? '';
 
 /** Reads the outermost exception. Without an event of one, the status of the span may still have a type and a text. */
@@ -48,17 +66,35 @@ function readRaised({ attributes, statusMessage }: Span, event: SpanAttributes |
   return { type, message };
 }
 
+function readRetried({ attributes }: Span): Raised | undefined {
+  const [, type, message = ''] = RETRIED.exec(readText(attributes, 'retryReason') ?? '') ?? [];
+  return type === undefined ? undefined : { type, message };
+}
+
+/** The first line of the message stays, because a cause may have the same message, as below Django's errors. */
+function readStackOf(event: SpanAttributes | undefined, message: string): Stack {
+  const printed = String(event?.get('exception.stacktrace') ?? '').slice(0, SPAN_LIMITS.stackLength);
+  const lineEnd = message.indexOf('\n');
+  return readStack(lineEnd < 0 ? printed : printed.replaceAll(message, () => message.slice(0, lineEnd + 1)));
+}
+
+function findUnreached(message: string): string | undefined {
+  const start = message.slice(0, 2 * MESSAGE_LENGTH_MAX);
+  const [, host = '', port] = UNREACHED.map((pattern) => pattern.exec(start)).find(Boolean) ?? [];
+  const address = `${/^[\da-f:]*:[\da-f:]*$/i.test(host) ? `[${host}]` : host}:${port}`.toLowerCase();
+  return port !== undefined && isAddress(address) ? copyText(address) : undefined;
+}
+
 /** Returns undefined if the span has neither an exception nor any words about its error. */
 export function readError(span: Span): SpanError | undefined {
   const { events, attributes, hasError } = span;
   const event = events.findLast(({ name }) => name === 'exception')?.attributes;
-  if (event === undefined && !hasError) return undefined;
-  const outermost = readRaised(span, event);
+  const outermost = event !== undefined || hasError ? readRaised(span, event) : readRetried(span);
+  if (outermost === undefined) return undefined;
   const { type, message } = outermost;
   if (type === '' && message === '') return undefined;
 
-  const printed = String(event?.get('exception.stacktrace') ?? '').slice(0, SPAN_LIMITS.stackLength);
-  const stack = readStack(message.includes('\n') ? printed.replaceAll(message, '') : printed);
+  const stack = readStackOf(event, message);
   const chain = [outermost, ...stack.causes];
   const innermost = stack.causes.at(-1) ?? outermost;
   const driver = chain.map((raised) => lookUp(DRIVERS, raised.type)).find(Boolean);
@@ -76,8 +112,16 @@ export function readError(span: Span): SpanError | undefined {
     at: stack.at && copyText(stack.at),
     statements: stack.statements.map(copyText),
     driver,
+    unreached: meaning.class && findUnreached(innermost.message),
+    package: chain.length === 1 && !meaning.class && !driver ? readPackage(type) : undefined,
+    isRaisedByApplication: stack.isRaisedByApplication,
     isCancellation: chain.some((raised) => CANCELLATION.test(`${raised.type}: ${cutToLine(raised.message)}`)),
   };
+}
+
+export function readPackage(name: string): string | undefined {
+  const end = name.indexOf('.');
+  return end < 0 ? undefined : copyText(name.slice(0, end));
 }
 
 interface Source {
@@ -101,6 +145,8 @@ function classifyOne({ type, message }: Raised, { driver, isOfPostgres, state }:
   const stated = SQLSTATE_IN_TEXT.exec(text)?.[1] ?? (isOfPostgres ? /^[\dA-Z]{5}$/.exec(state ?? '')?.[0] : undefined);
   const sqlState = stated ?? (isOfPostgres ? lookUp(SQLSTATES, cutToLine(text)) : undefined);
   if (sqlState !== undefined) return { class: classOfSqlState(sqlState), code: sqlState };
+  const reply = lookUp(REPLIES[driver ?? ''] ?? [], text);
+  if (reply !== undefined) return reply;
   // The message of any other type is the application's, and may quote whatever a user has typed.
   const mayBeOfSystem =
     ofType === 'connect' || driver !== undefined || SYSTEM_TYPES.test(type) || GO_PLAIN_TYPE.test(type);

@@ -13,6 +13,8 @@ export interface Stack {
   readonly at: string | undefined;
   /** The source code that the stack shows of the innermost frame, and of the application's. Only Python prints any. */
   readonly statements: readonly string[];
+  /** True if a statement of the application itself has raised the exception. Only Python shows that. */
+  readonly isRaisedByApplication: boolean;
 }
 
 interface Frame {
@@ -44,7 +46,7 @@ const GO_LIBRARY = /@v\d|\/vendor\/|(?:^|\/src\/)(?:runtime|net|database|reflect
 
 const nameFile = (path: string): string => path.replace(/^.*[/\\]/, '');
 
-/** `text` must not contain the message of the outermost exception, because a message may look like a frame. */
+/** `text` may contain only the first line of the outermost exception's message, because further lines may look like a frame. */
 export function readStack(text: string): Stack {
   const isPython = text.includes('Traceback (most recent call last):');
   const { causes, frames } = isPython ? readPython(text) : text.includes('\tat ') ? readJava(text) : readGo(text);
@@ -53,6 +55,7 @@ export function readStack(text: string): Stack {
     causes: causes.slice(-CAUSES_MAX),
     at: own?.place.slice(-PLACE_LENGTH_MAX),
     statements: [frames[0], own].flatMap((frame) => frame?.statement?.slice(0, STATEMENT_LENGTH_MAX) ?? []),
+    isRaisedByApplication: own === frames[0] && own?.statement?.startsWith('raise ') === true,
   };
 }
 

@@ -14,7 +14,8 @@ const PYTHON_TYPES: Table<FailureClass> = [
   [/\.(?:Connect(?:ion)?Error|NewConnectionError|ClientConnectorError|ServerDisconnectedError)$/, 'connect'],
   [/^(?:Connection\w*Error|BrokenPipeError)$|\.(?:gaierror|RemoteDisconnected|RemoteProtocolError)$/, 'connect'],
   [/^(?:httpx|httpcore)\.(?:Read|Write)Error$|\.(?:KafkaConnectionError|NoBrokersAvailable)$/, 'connect'],
-  [/^redis\.[\w.]*AuthenticationError$/, 'auth'],
+  [/^pymongo\.errors\.(?:AutoReconnect|ConnectionFailure)$|^smtplib\.SMTPServerDisconnected$/, 'connect'],
+  [/^redis\.[\w.]*AuthenticationError$|^smtplib\.SMTPAuthenticationError$/, 'auth'],
 ];
 const JAVA_TYPES: Table<FailureClass> = [
   [/^java\.lang\.(?:NullPointer|ClassCast|\w*IndexOutOfBounds|Arithmetic|UnsupportedOperation)Exception$/, 'bug'],
@@ -71,12 +72,22 @@ export const SYSTEM_ERRORS: Table<SystemError> = [
     /context deadline exceeded|i\/o timeout|Client\.Timeout exceeded|connection timed out|: timeout expired/i,
     system('timeout', 'timeout', 'timed out'),
   ],
+  [/certificate has expired/i, system('connect', 'CERT_HAS_EXPIRED', 'certificate has expired')],
+  [
+    /certificate verify failed: (?:Hostname|IP address) mismatch|x509: certificate is valid for/,
+    system('connect', 'ERR_TLS_CERT_ALTNAME_INVALID', 'certificate is for another name'),
+  ],
+  [
+    /certificate verify failed: (?:self.signed|unable to get)|signed by unknown authority|PKIX path building failed/,
+    system('connect', 'UNABLE_TO_GET_ISSUER_CERT', 'certificate is not trusted'),
+  ],
   [/no space left on device/i, system('disk', 'ENOSPC', 'no space left on device')],
   [/too many open files/i, system('local', 'EMFILE', 'too many open files')],
 ];
 
 /** These types of Python and Java carry an error of the operating system, without saying which. */
-export const SYSTEM_TYPES = /^(?:OSError|IOError)$|\.(?:IO|FileSystem|FileNotFound)Exception$|^\*(?:url|fs|os)\./;
+export const SYSTEM_TYPES =
+  /^(?:OSError|IOError)$|\.SSL\w*Error$|\._(?:InactiveRpcError|MultiThreadedRendezvous)$|\.AioRpcError$|\.(?:IO|FileSystem|FileNotFound)Exception$|^\*(?:url|fs|os)\./;
 
 /** Python's drivers name a class after each SQLSTATE. The other drivers pass on only the server's sentence. */
 export const SQLSTATES: Table<string> = [
@@ -93,6 +104,49 @@ export const SQLSTATES: Table<string> = [
   [/ReadOnlySqlTransaction|in a read-only transaction/i, '25006'],
   [/DiskFull|could not extend file/, '53100'],
   [/ConnectionDoesNotExist|connection (?:is|already|has been) closed|An I\/O error occurred while sending/, '08003'],
+];
+
+export interface Reply {
+  readonly class: FailureClass;
+  readonly code: string;
+}
+
+const reply = (kind: FailureClass, code: string): Reply => ({ class: kind, code });
+
+/** These replies of other servers are failures. They get the codes that Node's drivers give them. */
+export const REPLIES: Readonly<Record<string, Table<Reply>>> = {
+  // Python's driver replaces the first word of some replies by a class.
+  redis: [
+    [/\.OutOfMemoryError: |(?:: |^)OOM command not allowed/, reply('remote', 'OOM')],
+    [/\.ReadOnlyError: |: READONLY /, reply('remote', 'READONLY')],
+    [/\.BusyLoadingError: |: LOADING /, reply('remote', 'LOADING')],
+    [/\.ClusterDownError: |: CLUSTERDOWN /, reply('remote', 'CLUSTERDOWN')],
+    [/\.MasterDownError: |: MASTERDOWN /, reply('remote', 'MASTERDOWN')],
+    [/: MISCONF /, reply('remote', 'MISCONF')],
+    [/: NOREPLICAS /, reply('remote', 'NOREPLICAS')],
+    [/: BUSY /, reply('remote', 'BUSY')],
+    [/: (?:ERR )?max number of clients reached/, reply('overload', 'ERR')],
+  ],
+  // Python's drivers begin their message with the number of the error.
+  mysql: [
+    [/^\S+ \(1054,/, reply('schema', 'ER_BAD_FIELD_ERROR')],
+    [/^\S+ \(1146,/, reply('schema', 'ER_NO_SUCH_TABLE')],
+    [/^\S+ \((?:104[45]|1698),/, reply('auth', 'ER_ACCESS_DENIED_ERROR')],
+    [/^\S+ \((?:1040|1203|1226),/, reply('overload', 'ER_CON_COUNT_ERROR')],
+    [/^\S+ \(1205,/, reply('timeout', 'ER_LOCK_WAIT_TIMEOUT')],
+    [/^\S+ \(1290,/, reply('remote', 'ER_OPTION_PREVENTS_STATEMENT')],
+    [/^\S+ \(1836,/, reply('remote', 'ER_READ_ONLY_MODE')],
+    [/^\S+ \(1021,/, reply('remote', 'ER_DISK_FULL')],
+    [/^\S+ \(200[23],/, reply('connect', 'ECONNREFUSED')],
+    [/^\S+ \(20(?:06|13),/, reply('connect', 'PROTOCOL_CONNECTION_LOST')],
+  ],
+};
+
+/** Go, the core of gRPC and libpq name the host and port to which they could not connect in these forms. */
+export const UNREACHED = [
+  /\bdial tcp (\S+):(\d{1,5}): /,
+  /failed to connect to all addresses; last error: \w+: ipv[46]:(\S+):(\d{1,5}): /,
+  /^(?:connection failed: )?connection to server at "([^"]+)"(?: \(\S+\))?, port (\d{1,5}) failed/,
 ];
 
 /** The caller has given up. That counts against the server only if the caller had waited for a while. */

@@ -1,7 +1,10 @@
-/** Reads a span of a request or a message: its route or handler, and how it has ended. */
+/** Reads a span of a request: its route or method, and how it has ended. */
 import type { FailureClass, Span } from '@muster/contracts';
-import { classOfStatus, handlerOfQueue, isProbeRequest, isWaitingUrl } from '@muster/counting';
+import { classOfStatus, isProbeRequest, isWaitingUrl } from '@muster/counting';
 import { readHttpStatus, readText } from '../attributes.js';
+import type { SpanError } from '../errors/span-error.js';
+import type { GoRoutes } from './go-routes.js';
+import { nameRoute } from './route.js';
 import { isHousekeeping, readRpcAnswer, readRpcMethod } from './rpc.js';
 
 export interface WorkSpan {
@@ -14,33 +17,45 @@ export interface WorkSpan {
   /** True for a stream or a long poll, whose duration says nothing about the service. */
   readonly isOpenEnded?: boolean;
   readonly topic?: string | undefined;
+  /** True if the span of a message is known to show the error of its handler. */
+  readonly wrapsHandler?: boolean;
 }
 
-const METHODS = new Set('GET HEAD POST PUT PATCH DELETE OPTIONS QUERY'.split(' '));
 const SWITCHING_PROTOCOLS = 101;
 const OWN_CHECK = 'muster-check';
 /** Only this library has its route in the name of the span. Others may put the raw path there. */
 const ROUTE_IS_IN_NAME = /\/otelhttp$/;
-const PATH_IN_NAME = /^(?:[A-Z]+ ){0,2}[\w.-]*(\/\S*)$/;
-const PLACEHOLDER = /\{[\w.$]+\}/;
-const PRINTABLE = /^[^\p{C}]+$/u;
+const DJANGO = 'opentelemetry.instrumentation.django';
 
-/** `isInProgram` says whether the program itself holds a text. Returns undefined for a span that is no work. */
-export function readWork(span: Span, isInProgram: (text: string) => boolean): WorkSpan | undefined {
-  if (span.kind === 'consumer') return readMessage(span);
-  if (readText(span.attributes, 'rpc') === 'grpc') return readRpc(span);
-  return readText(span.attributes, 'method') === undefined ? undefined : readRequest(span, isInProgram);
+/** Django makes an internal span of a request if another span is open, such as that of WSGI or of an earlier request. */
+export const isOfServer = ({ kind, scope }: Span): boolean =>
+  kind === 'server' || (kind === 'internal' && scope === DJANGO);
+
+/** True if an exception has passed by Django's instrumentation, so that only the garbage collector has ended the span. */
+export const wasLeftOpen = ({ scope, attributes }: Span): boolean =>
+  scope === DJANGO && readHttpStatus(attributes) === undefined;
+
+/** Returns undefined for a span that is no work, and `unknown` for work by a protocol that is not counted. */
+export function readServed(
+  span: Span,
+  error: SpanError | undefined,
+  routes: GoRoutes,
+): WorkSpan | 'unknown' | undefined {
+  const { attributes } = span;
+  if (readText(attributes, 'rpc') === 'grpc') return readRpc(span);
+  if (readText(attributes, 'method') !== undefined) return readRequest(span, error, routes);
+  return /^wss?$/.test(readText(attributes, 'scheme') ?? '') ? undefined : 'unknown';
 }
 
-function readRequest(span: Span, isInProgram: (text: string) => boolean): WorkSpan | undefined {
-  const { attributes, hasError } = span;
+function readRequest(span: Span, error: SpanError | undefined, routes: GoRoutes): WorkSpan | undefined {
+  const { attributes } = span;
   const [method = '', userAgent = ''] = [readText(attributes, 'method'), readText(attributes, 'userAgent')];
   const url = readText(attributes, 'path') ?? readText(attributes, 'url')?.replace(/^\w+:\/\/[^/]*/, '');
   const [route, status] = [readText(attributes, 'route'), readHttpStatus(attributes)];
   const isProbe = userAgent === OWN_CHECK || isProbeRequest(method, url ?? route ?? '', userAgent);
   if (isProbe || status === SWITCHING_PROTOCOLS) return undefined;
 
-  const pattern = route ?? findRouteInName(span, url?.split('?')[0], status === 404 ? () => false : isInProgram);
+  const pattern = route ?? findRouteOfGo(span, url?.split('?')[0] ?? '', status, routes);
   const work = {
     name: nameRoute(method, pattern),
     kind: 'request',
@@ -49,25 +64,24 @@ function readRequest(span: Span, isInProgram: (text: string) => boolean): WorkSp
   } as const;
   if (status !== undefined && status >= 500)
     return { ...work, fault: { code: String(status), class: classOfStatus(status) ?? 'other' } };
-  return status === undefined && hasError ? { ...work, fault: { code: undefined, class: 'other' } } : work;
+  if (hasSoundStatus(span, status, error)) return work;
+  return { ...work, fault: { code: error === undefined ? 'unanswered' : undefined, class: 'other' } };
 }
 
-function nameRoute(method: string, pattern: string | undefined): string {
-  // Django's routes begin without a slash, and Go's may begin with their method.
-  const path = pattern !== undefined && PRINTABLE.test(pattern) ? pattern.replace(/^(?:[A-Z]+ )?\^?\/?/, '/') : '/*';
-  return `${METHODS.has(method) ? method : 'HTTP'} ${path}`;
+/** Several libraries leave the default of 200 on the span of a handler that has thrown or panicked. */
+function hasSoundStatus(span: Span, status: number | undefined, error: SpanError | undefined): boolean {
+  const { events, hasError, scope } = span;
+  const exception = events.findLast(({ name }) => name === 'exception')?.attributes;
+  if (status === undefined) return !hasError && exception === undefined && !wasLeftOpen(span);
+  if (status !== 200 || exception === undefined) return true;
+  const isPanic = ROUTE_IS_IN_NAME.test(scope) && error?.class === 'bug';
+  return !hasError && !isPanic && String(exception.get('exception.escaped')).toLowerCase() !== 'true';
 }
 
-/** A program may name its spans after the raw path, so a name without a placeholder must be a text of the program. */
-function findRouteInName(
-  { scope, name }: Span,
-  path: string | undefined,
-  isInProgram: (text: string) => boolean,
-): string | undefined {
-  const route = ROUTE_IS_IN_NAME.test(scope) ? PATH_IN_NAME.exec(name)?.[1] : undefined;
-  if (route === undefined) return undefined;
-  const isPattern = PLACEHOLDER.test(route) && !(path ?? '').includes('{') && !(path ?? '').includes('%');
-  return isPattern || isInProgram(route) ? route : undefined;
+function findRouteOfGo(span: Span, path: string, status: number | undefined, routes: GoRoutes): string | undefined {
+  if (!ROUTE_IS_IN_NAME.test(span.scope)) return undefined;
+  const mayHavePanicked = span.events.some(({ name }) => name === 'exception');
+  return routes.readName(span.name, path, status !== 404) ?? (mayHavePanicked ? routes.match(path) : undefined);
 }
 
 function readRpc({ attributes, hasError, startUnixMs, endUnixMs }: Span): WorkSpan | undefined {
@@ -78,18 +92,4 @@ function readRpc({ attributes, hasError, startUnixMs, endUnixMs }: Span): WorkSp
   if (isStream) return { ...work, status: 200, isOpenEnded: true };
   if (fault === undefined) return { ...work, status };
   return { ...work, status: 500, fault: { code: fault, class: fault === 'DEADLINE_EXCEEDED' ? 'timeout' : 'other' } };
-}
-
-function readMessage({ attributes, hasError }: Span): WorkSpan | undefined {
-  const destination = readText(attributes, 'destination');
-  const isHandled = readText(attributes, 'messageOperation') === 'process';
-  if (!isHandled || destination === undefined || !PRINTABLE.test(destination)) return undefined;
-  const isTopic = readText(attributes, 'broker') === 'kafka';
-  return {
-    name: isTopic ? `handler of topic ${destination}` : handlerOfQueue(destination),
-    kind: 'message',
-    status: 200,
-    topic: isTopic ? destination : undefined,
-    fault: hasError ? { code: undefined, class: 'other' } : undefined,
-  };
 }

@@ -36,14 +36,16 @@ function replay(recording: string) {
 }
 
 describe.each(RECORDINGS)('the recording %s', (recording) => {
-  it('names its language and release, and causes no warning', () => {
+  it("names its language and release, and warns of nothing but its callers' sampling", () => {
     const { beats, lines } = replay(recording);
     expect(beats[0]).toMatchObject({ runtime: { name: recording.split('-')[0] }, release: '1.0.0' });
-    expect(lines).toEqual([]);
+    expect(lines.filter((line) => !line.includes('by its callers'))).toEqual([]);
   });
 
   it('loses its paths, values and addresses of mail', () => {
-    expect(JSON.stringify(replay(recording).beats)).not.toMatch(/rosalind|\/rooms\/\d|\/invoices\/|id = |T\d\d:\d\d/);
+    expect(JSON.stringify(replay(recording).beats)).not.toMatch(
+      /rosalind|north|\/rooms\/\d|\/invoices\/|id = |T\d\d:\d\d/,
+    );
   });
 
   it('has no path of the machine that recorded it', () => {
@@ -84,6 +86,52 @@ describe('FastAPI with psycopg2', () => {
     const failures = { class: 'schema', error, at: placeIn('first_row', 'app.py'), via: POSTGRES };
     expect(routes).toMatchObject([{ route: 'GET /rooms/{number}', failures }]);
     expect(calls?.map((call) => call.failures)).toEqual([undefined]);
+  });
+});
+
+describe('Django', () => {
+  it('shows a route that is a regular expression like a path', () => {
+    expect(replay('python-django-good').timed('GET /<branch>/books/<number>/')?.uses).toMatchObject([{ to: POSTGRES }]);
+  });
+
+  it.each([
+    ['redis-full', /^redis:\/\/127\.0\.0\.1:\d+$/, { class: 'remote', code: 'OOM' }],
+    ['no-connection', /^postgres:\/\/127\.0\.0\.1:\d+$/, { class: 'overload', code: '53300' }],
+    ['callee-dead', /^grpc:\/\/127\.0\.0\.1:1$/, { class: 'connect', code: 'ECONNREFUSED' }],
+  ])('names the server and the kind of error in the scene %s, without an earlier call', (scene, to, failures) => {
+    const { routes, calls } = replay(`python-django-${scene}`).results;
+    expect(calls).toMatchObject([{ to: expect.stringMatching(to), failures }]);
+    expect(routes).toMatchObject([{ failures: { class: failures.class, via: calls?.[0]?.to } }]);
+  });
+});
+
+describe.each([
+  ['celery', 'handler of queue celery (tasks.remind)'],
+  ['rq', 'handler of queue reminders (tasks.remind)'],
+  ['pika', 'handler of queue reminders'],
+])('a consumer of %s', (library, route) => {
+  it('shows its handler with the calls that it makes', () => {
+    const { results, timed, beats } = replay(`python-${library}-good`);
+    expect(results.routes).toBeUndefined();
+    expect(timed(route)).toMatchObject({ n: '1', uses: [{ to: expect.stringMatching(/^redis:/) }] });
+    expect(beats[0]?.observes).toContain('handler-failures');
+  });
+
+  it('shows a bug with its place', () => {
+    const failures = { failed: 1, class: 'bug', error: 'KeyError', at: placeIn('remind', 'tasks.py') };
+    expect(replay(`python-${library}-throws`).results.routes).toMatchObject([{ route, failures }]);
+  });
+});
+
+describe('a task of Celery', () => {
+  it("that raises the application's own class is a refusal", () => {
+    const { results, timed } = replay('python-celery-refuses');
+    expect([results.routes, timed('handler of queue celery (tasks.remind)')?.refused]).toEqual([undefined, 1]);
+  });
+
+  it('that is retried for an error has failed', () => {
+    const failures = { failed: 1, error: expect.stringMatching(/^KeyError/) };
+    expect(replay('python-celery-retries').results.routes).toMatchObject([{ failures }]);
   });
 });
 

@@ -6,6 +6,7 @@ import { CliError, EXIT } from '../../../exit-codes.js';
 import type { ProgramOptions } from '../../../process-tree/wrapped-program.js';
 import type { RunPlan } from '../plan.js';
 import { formerBackends } from './backend.js';
+import { watchPort } from './port-watch.js';
 import { exportingTo, findObstacle } from './program-variables.js';
 import { SpanNotices } from './span-notices.js';
 import { SpanSource } from './span-source.js';
@@ -58,11 +59,19 @@ export async function openSpanIntake({ plan, program, port, say }: SpanIntakeOpt
     throw new CliError(EXIT.failed, `spans cannot be received: ${messageOf(error)}: give another --spans-port`);
   });
   if (isSidecar) say(`spans are received at ${receiver.url}, by HTTP and gRPC`);
+  const endWatch =
+    plan.listensAt &&
+    watchPort(
+      plan.listensAt,
+      (connections) => source.look(connections),
+      (error) => notices.noteError(error),
+    );
   return {
     env: exportingTo(receiver.url, plan.agent.service, program.env),
     plan: { ...plan, agent: { ...plan.agent, ...source.agentOptions } },
     close: async () => {
       notices.stop();
+      endWatch?.();
       receiver.close();
       await forwarder.close();
     },

@@ -65,6 +65,29 @@ test.each([
   expect(source.takeFacts().observes.includes('full-counts')).toBe(!isSampled);
 });
 
+test.each([
+  [{}, { parentId: 'c' }, true],
+  [{}, { parentId: 'c', isParentLocal: true }, false],
+  [{ OTEL_TRACES_SAMPLER: 'always_on' }, { parentId: 'c' }, false],
+] as const)(
+  'with the settings %j and the span %j, it is %s that callers may thin the counts',
+  (env, span, isThinned) => {
+    const { source, said } = start(env);
+    source.take([{ ...failedRequest('/prices', ''), ...span }]);
+    const { observes, uncounted } = source.takeFacts();
+    expect(uncounted).toEqual(isThinned ? [{ kind: 'sampled', name: 'its callers' }] : []);
+    expect([said.length, observes.includes('full-counts')]).toEqual([Number(isThinned), !isThinned]);
+  },
+);
+
+test('spans of work that is not counted are named, in the heartbeat and once in a line', () => {
+  const { source, said } = start();
+  const unknown = { ...failedRequest('/prices', ''), scope: 'thrift', attributes: new Map() };
+  source.take([unknown, { ...unknown, id: 'c' }]);
+  expect(source.takeFacts().uncounted).toEqual([{ kind: 'spans', name: 'thrift' }]);
+  expect(said).toEqual([expect.stringMatching(/^cannot see the work in the spans of thrift: /)]);
+});
+
 test('a version in the settings of the program is its tag from the start', () => {
   const { source } = start({ OTEL_RESOURCE_ATTRIBUTES: 'team=a, service.version=2.1.0' });
   expect(source.agentOptions.tags).toEqual({ version: '2.1.0' });

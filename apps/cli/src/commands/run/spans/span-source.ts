@@ -1,9 +1,17 @@
 /** Counts the spans that the receiver takes in, and hands the results to the agent that stands for the program. */
 import { type AgentOptions, type ProgramFacts, programs } from '@muster/agent';
 import { isHarmlessWord } from '@muster/base';
-import type { Span } from '@muster/contracts';
-import { WorkNames } from '@muster/counting';
-import { Coverage, type Gap, type Now, SPAN_LIMITS, SpanCounter, type SpanSight } from '@muster/spans';
+import type { Span, Uncounted } from '@muster/contracts';
+import { nameUncounted, WorkNames } from '@muster/counting';
+import {
+  type Connection,
+  Coverage,
+  type Now,
+  type Sampling,
+  SPAN_LIMITS,
+  SpanCounter,
+  type SpanSight,
+} from '@muster/spans';
 import type { ProgramOptions } from '../../../process-tree/wrapped-program.js';
 import type { RunPlan } from '../plan.js';
 import { searchCompiledTexts } from './compiled-texts.js';
@@ -18,25 +26,27 @@ export interface SpanSourceOptions {
   readonly now?: () => Now;
 }
 
-/** The receiver itself says that it sheds spans. */
-const WARNINGS: Readonly<Partial<Record<Gap, string>>> = {
-  sampled:
-    'the spans are sampled, so Muster counts only a part of the work and may miss a failure. ' +
-    'Unset OTEL_TRACES_SAMPLER, and sample in your collector',
-  late:
-    `spans that arrive over ${SPAN_LIMITS.lateMs / 1000} s after their end are not counted. ` +
-    'If that lasts, set OTEL_BSP_SCHEDULE_DELAY=1000',
-  'consumer-cannot-fail':
-    "the spans of this consumer cannot show its handler's errors, so its messages are not counted. " +
-    'Muster judges its group by the brokers',
-};
+const LATE =
+  `spans that arrive over ${SPAN_LIMITS.lateMs / 1000} s after their end are not counted. ` +
+  'If that lasts, set OTEL_BSP_SCHEDULE_DELAY=1000';
 const RELEASE_SETTING = /(?:^|,)\s*service\.version\s*=\s*([\w.+-]{1,64})\s*(?:,|$)/;
 const LANGUAGES: Readonly<Record<string, string>> = { python: 'Python', java: 'Java', go: 'Go', node: 'Node' };
 
-function choosesSampler(env: ProgramOptions['env']): boolean {
-  const sampler = env['OTEL_TRACES_SAMPLER']?.trim().toLowerCase() ?? '';
-  const keepsAll = sampler.endsWith('traceidratio') && Number(env['OTEL_TRACES_SAMPLER_ARG']?.trim() || 1) === 1;
-  return sampler !== '' && !sampler.endsWith('always_on') && !keepsAll;
+/** The default sampler obeys the callers. It stays, because another one would change what the called services record. */
+function readSampling(env: ProgramOptions['env']): Sampling {
+  const sampler = env['OTEL_TRACES_SAMPLER']?.trim().toLowerCase() || 'parentbased_always_on';
+  const hasFullRatio = sampler.endsWith('traceidratio') && Number(env['OTEL_TRACES_SAMPLER_ARG']?.trim() || 1) === 1;
+  if (!sampler.endsWith('always_on') && !hasFullRatio) return 'own';
+  return sampler.startsWith('parentbased_') ? 'callers' : 'none';
+}
+
+function warnOf(uncounted: Uncounted): string {
+  const advice =
+    uncounted.kind === 'sampled'
+      ? 'the counts may be thinned, and a failure may show late. To count all work, set OTEL_TRACES_SAMPLER=always_on, ' +
+        'which also has the services that it calls record every trace. If only Muster uses its spans, add OTEL_PROPAGATORS=none'
+      : "they are of an unknown kind, or cannot show a handler's errors";
+  return `cannot see ${nameUncounted(uncounted)}: ${advice}`;
 }
 
 export class SpanSource {
@@ -44,7 +54,7 @@ export class SpanSource {
   readonly agentOptions: Partial<AgentOptions>;
   private readonly sight: SpanSight;
   private readonly now: () => Now;
-  private readonly warned = new Set<Gap>();
+  private readonly warned = new Set<string>();
   private counter: SpanCounter;
   private hasAgent = false;
 
@@ -58,7 +68,7 @@ export class SpanSource {
       errors: new SpanErrors(agent.errorMessages !== false, settings, search()),
       names: new WorkNames(isHarmlessWord),
       isInProgram: search(),
-      coverage: new Coverage(choosesSampler(program?.env ?? {})),
+      coverage: new Coverage(readSampling(program?.env ?? {})),
     };
     this.counter = new SpanCounter(this.sight, this.now().ms);
     // A version from the settings is known before the first span, so it also names a release that crashes at its start.
@@ -68,12 +78,19 @@ export class SpanSource {
   }
 
   take(spans: readonly Span[]): void {
-    this.counter.add(spans, this.now());
-    for (const gap of this.sight.coverage.gaps) {
-      const warning = this.warned.has(gap) ? undefined : WARNINGS[gap];
-      this.warned.add(gap);
-      if (warning !== undefined) this.options.say(warning);
+    const [now, { coverage }] = [this.now(), this.sight];
+    this.counter.add(spans, now);
+    // The receiver itself says that it sheds spans.
+    const warnings = [...coverage.listUncounted(now.ms).map(warnOf), ...(coverage.gaps.has('late') ? [LATE] : [])];
+    for (const warning of warnings) {
+      if (!this.warned.has(warning)) this.options.say(warning);
+      this.warned.add(warning);
     }
+  }
+
+  /** Takes the connections of the program's port, which show the requests that end no span. */
+  look(connections: readonly Connection[]): void {
+    this.counter.look(connections, this.now().ms);
   }
 
   /** Notes that the receiver has dropped spans unread. */
@@ -96,7 +113,8 @@ export class SpanSource {
     const { coverage } = this.sight;
     const nowMs = this.now().ms;
     const { runtime, release } = coverage;
-    return { ...this.counter.take(nowMs), observes: coverage.listEvidence(nowMs), runtime, release };
+    const [observes, uncounted] = [coverage.listEvidence(nowMs), coverage.listUncounted(nowMs)];
+    return { ...this.counter.take(nowMs), observes, uncounted, runtime, release };
   }
 
   /** Each further agent stands for a restarted program, whose totals begin at zero. */
