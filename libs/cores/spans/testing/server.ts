@@ -48,7 +48,7 @@ export class Server {
       this.connections = this.connections.filter((_, at) => listed[at] !== undefined);
       this.program.look(listed.filter((connection) => connection !== undefined));
       const { count, failed, routes: [route] = [] } = this.program.beat();
-      const { code, streak = 0 } = route?.failures ?? {};
+      const [code, streak] = [route?.failures.code, route?.failures.streak ?? 0];
       this.seconds.push({ count: count - this.totals.count, failed: failed - this.totals.failed, code, streak });
       this.totals = { count, failed };
     }
