@@ -33,6 +33,8 @@ interface JsonOptions {
   readonly body?: object | undefined;
   readonly token?: Token;
   readonly bytesMax?: number;
+  /** Called with 0 once the request may have reached the server, and then with the status of its answer. */
+  readonly onStatus?: (status: number) => void;
 }
 
 /** Rejects on timeout, or if the answer is not JSON or exceeds `bytesMax`. */
@@ -40,7 +42,7 @@ export async function sendJson(
   method: string,
   url: string,
   timeoutMs: number,
-  { body, token, bytesMax = BODY_BYTES_MAX }: JsonOptions,
+  { body, token, bytesMax = BODY_BYTES_MAX, onStatus }: JsonOptions,
 ): Promise<JsonAnswer> {
   const headers = {
     ...USER_AGENT,
@@ -49,7 +51,10 @@ export async function sendJson(
     ...bearer(token),
   };
   const text = body === undefined ? '' : JSON.stringify(body);
-  return jsonIn(await exchange(url, { method, headers, body: text, tls, timeoutMs, bytesMax }), url);
+  const onConnected = (): void => onStatus?.(0);
+  const answer = await exchange(url, { method, headers, body: text, tls, timeoutMs, bytesMax, onConnected });
+  onStatus?.(answer.status);
+  return jsonIn(answer, url);
 }
 
 export const getJson = (url: string, timeoutMs: number, options: Omit<JsonOptions, 'body'> = {}): Promise<JsonAnswer> =>

@@ -1,5 +1,5 @@
 /** `POST /cluster/members/:nodeId/{cordon,uncordon,drain,evict,forget,adopt}`: operator actions, at any coordinator. */
-import { ApiAction, type ClusterRequest, Incoming, actionReason } from '@muster/cluster-api';
+import { ApiAction, type ClusterRequest, Incoming, parseMemberOrder } from '@muster/cluster-api';
 import type { OperatorAction, OperatorResult } from '@muster/contracts';
 import { Allow, SMALL_BODY_BYTES, Access, speaksFor } from '@muster/service-host';
 import { Controller, HttpCode, Param, Post } from '@nestjs/common';
@@ -66,7 +66,7 @@ export class ActionsController {
   private async give(action: OperatorAction, nodeId: string, request: ClusterRequest): Promise<OperatorResult> {
     const { headers, body } = request;
     const token = this.access.grant(headers.authorization) ?? undefined;
-    const given = actionReason(action, body, { person: speaksFor(headers), token });
-    return this.atLeader.perform(request, () => this.actions.give(action, nodeId, given));
+    const order = parseMemberOrder(action, nodeId, body, { person: speaksFor(headers), token });
+    return this.atLeader.perform(request, () => this.actions.give(order));
   }
 }

@@ -1,8 +1,8 @@
 /** Proposes operator actions on members, and returns the outcome. */
 import { TIMERS, type Timers } from '@muster/base';
-import { isCarriedOut, PAST_TENSE, stillBeats, unknownMember } from '@muster/cluster-api';
+import { isCarriedOut, type MemberOrder, PAST_TENSE, stillBeats, unknownMember } from '@muster/cluster-api';
 import type { MemberStatusView, OperatorAction, OperatorResult } from '@muster/contracts';
-import { describeRejection, type Outcome } from '@muster/membership';
+import { describeRejection, listOperatorSteps, type Outcome } from '@muster/membership';
 import type { Proposed } from '@muster/replicated-log';
 import { AppError } from '@muster/service-host';
 import { Inject, Injectable } from '@nestjs/common';
@@ -19,22 +19,19 @@ export class OperatorActions {
   ) {}
 
   /** Resolves when the action is committed. Throws `NotNow` if it may be retried, else an `AppError`. */
-  async give(action: OperatorAction, nodeId: string, reason: string): Promise<OperatorResult> {
-    const before = this.views.member(nodeId);
-    if (before === null) throw unknownMember(nodeId);
+  async give(order: MemberOrder): Promise<OperatorResult> {
+    const { action, nodeId } = order;
+    const { membership } = this.cluster;
+    const [before, record] = [this.views.member(nodeId), membership.member(nodeId)?.record];
+    if (before === null || record === undefined) throw unknownMember(nodeId);
     const { isLeader, term } = this.cluster.leaderState();
     if (!isLeader) throw new NotNow('this coordinator has not caught up with the log yet');
     if (action === 'forget') this.refuseBeating(before);
-    // Evict, forget and adopt target this incarnation, not one that replaces it meanwhile. Marks apply to the node.
-    const incarnation = ['evict', 'forget', 'adopt'].includes(action) ? { incarnation: before.incarnation } : {};
-    const proposed = await this.cluster.propose({
-      kind: action,
-      term,
-      atUnixMs: this.timers.nowUnixMs(),
-      nodeId,
-      reason,
-      ...incarnation,
-    });
+    const at = { term, atUnixMs: this.timers.nowUnixMs() };
+    const commands = listOperatorSteps(order, record, membership).map((step) => ({ ...step, ...at }));
+    const [first, second] = commands;
+    if (first === undefined) return { changed: false, index: record.index, term: record.term, member: before };
+    const proposed = await this.cluster.propose(second === undefined ? first : { kind: 'many', ...at, commands });
     if (proposed.kind !== 'applied') throw failed(proposed, action, nodeId);
     const changed = isChanged(proposed.outcome, action, nodeId);
     const member = action === 'forget' ? before : this.views.member(nodeId);
@@ -77,7 +74,7 @@ function failed(
 }
 
 function isChanged(outcome: Outcome, action: OperatorAction, nodeId: string): boolean {
-  if (outcome.kind === 'many') return false;
+  if (outcome.kind === 'many') return outcome.outcomes.slice(0, 1).some((first) => isChanged(first, action, nodeId));
   // The term ended before the action reached the log: retry at the next leader.
   if (outcome.kind === 'rejected' && outcome.rejection.kind === 'stale-term')
     throw new NotNow(describeRejection(outcome.rejection));

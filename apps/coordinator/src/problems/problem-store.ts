@@ -4,8 +4,8 @@ import type { Cluster } from '../agreement/cluster.js';
 
 export interface ProblemStore {
   readonly state: ProblemState;
-  /** Resolves with whether the edits were applied. Never rejects. */
-  write(edits: readonly ProblemEdit[]): Promise<boolean>;
+  /** Resolves with whether the edits were applied; `onDoubt` is called if they still may be. Never rejects. */
+  write(edits: readonly ProblemEdit[], onDoubt?: () => void): Promise<boolean>;
 }
 
 /** Keeps the problem state in this process only. */
@@ -30,9 +30,10 @@ export class AgreedProblemStore implements ProblemStore {
     return this.cluster.hasProblemState ? this.cluster.problemState : this.local.state;
   }
 
-  async write(edits: readonly ProblemEdit[]): Promise<boolean> {
+  async write(edits: readonly ProblemEdit[], onDoubt?: () => void): Promise<boolean> {
     if (!this.cluster.hasProblemState) return this.local.write(edits);
     const proposed = await this.cluster.propose({ kind: 'problems', term: this.cluster.leaderState().term, edits });
+    if ('code' in proposed && proposed.code === 'unknown') onDoubt?.();
     return proposed.kind === 'applied' && proposed.outcome.kind === 'noted';
   }
 }

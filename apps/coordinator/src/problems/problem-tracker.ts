@@ -2,6 +2,7 @@
 import { redactStored } from '@muster/base';
 import type { Logger, Problem } from '@muster/contracts';
 import { type ProblemState, type ProblemEdit, erasure, redacted, type StepState, withPresent } from '@muster/problems';
+import { AppError } from '@muster/service-host';
 import type { ProblemStore } from './problem-store.js';
 
 export interface ProblemTrackerOptions {
@@ -51,12 +52,22 @@ export class ProblemTracker {
     this.isWriting = false;
   }
 
-  /** Like `write`, but fails while `take` writes, because that changes the same records. Logs `text` on success. */
+  /**
+   * Like `write`, but fails while `take` writes, because that changes the same records. Logs `text` on success. Throws an
+   * `AppError` if the outcome is unknown, because a retry could end in "nothing was done".
+   */
   async writeOrder(edits: readonly ProblemEdit[], note: object, text: string): Promise<boolean> {
     if (this.isWriting) return false;
     this.isWriting = true;
-    const isWritten = await this.write(edits);
+    let isUnknown = false;
+    const isWritten = await this.options.store.write(edits, () => (isUnknown = true));
     this.isWriting = false;
+    if (isUnknown)
+      throw new AppError(
+        'NOT_COMMITTED',
+        'it is not known whether that was done: the leader or its log failed meanwhile',
+        { statusCode: 503 },
+      );
     if (isWritten) this.options.logger.info(note, text);
     return isWritten;
   }

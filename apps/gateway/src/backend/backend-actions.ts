@@ -1,7 +1,8 @@
 /** Carries out operator actions on a shared backend. Responses match those of coordinators. */
 import type { BackendView } from '@muster/backend-membership';
-import { isCarriedOut, PAST_TENSE, actionReason, stillBeats, unknownMember } from '@muster/cluster-api';
+import { isCarriedOut, parseMemberOrder, PAST_TENSE, stillBeats, unknownMember } from '@muster/cluster-api';
 import { OPERATOR_ACTIONS, type OperatorResult } from '@muster/contracts';
+import { listOperatorSteps } from '@muster/membership';
 import { AppError } from '@muster/service-host';
 import { TERM } from '@muster/sightings';
 import { withBackend } from './backend-error.js';
@@ -14,18 +15,15 @@ export async function carryOut(view: BackendView, path: string, body: unknown): 
     throw new AppError('NOT_FOUND', `there is no such action: give ${OPERATOR_ACTIONS.join(', ')}`, {
       statusCode: 404,
     });
-  const reason = actionReason(action, body ?? {});
+  const order = parseMemberOrder(action, nodeId, body ?? {});
   await withBackend(`it is not known what ${nodeId} is now`, () => view.newest());
-  const before = view.member(nodeId);
-  if (before === null) throw unknownMember(nodeId);
-  const { incarnation } = before;
+  const [before, record] = [view.member(nodeId), view.members.member(nodeId)?.record];
+  if (before === null || record === undefined) throw unknownMember(nodeId);
   const beatsOnMs = action === 'forget' ? view.beatsOnMs(nodeId) : null;
   if (beatsOnMs !== null) throw stillBeats(nodeId, beatsOnMs);
-  // Evict, forget and adopt apply to this incarnation, not to one that replaces it meanwhile.
-  const about = action === 'evict' || action === 'forget' || action === 'adopt' ? { incarnation } : {};
-  const outcome = await withBackend(`it is not known whether ${nodeId} was ${PAST_TENSE[action]}`, () =>
-    view.applyAction({ kind: action, nodeId, reason, ...about }),
-  );
-  const changed = isCarriedOut(outcome, action, nodeId);
+  const steps = listOperatorSteps(order, record, view.members);
+  const doubt = `it is not known whether ${nodeId} was ${PAST_TENSE[action]}`;
+  const changed =
+    steps.length > 0 && isCarriedOut(await withBackend(doubt, () => view.applyAction(...steps)), action, nodeId);
   return { changed, index: view.members.index, term: TERM, member: view.member(nodeId) ?? before };
 }

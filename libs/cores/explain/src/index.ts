@@ -1,3 +1,4 @@
+export { mayHaveBeenDone } from './action-outcome.js';
 export { type AdvicePart, asCommand, listCommands, shortenAdvice, splitAdvice } from './advice.js';
 export { teamsByService } from './teams.js';
 export {

@@ -45,3 +45,4 @@ export { formatMixture } from './mixture-text.js';
 export * from './mixtures.js';
 export * from './own-services.js';
 export { countVoters, hindranceOf, ownHindranceOf, type VoterCount } from './voters.js';
+export { listOperatorSteps, type OperatorStep } from './operator-steps.js';

@@ -26,7 +26,7 @@ import {
   type MembershipRules,
   nameSender,
   NO_TOKENS,
-  type OperatorCommand,
+  type OperatorStep,
   Reviews,
   type SingleCommand,
   type SingleOutcome,
@@ -259,10 +259,10 @@ export class BackendView {
   }
 
   /** Rejects when the backend is unavailable. */
-  async applyAction(
-    action: Pick<OperatorCommand, 'kind' | 'nodeId' | 'reason' | 'incarnation'>,
-  ): Promise<SingleOutcome> {
-    const [outcome] = await this.agreed.propose(() => [{ ...action, term: TERM, atUnixMs: Date.now() }]);
+  async applyAction(...steps: readonly OperatorStep[]): Promise<SingleOutcome> {
+    const [outcome] = await this.agreed.propose(() =>
+      steps.map((step) => ({ ...step, term: TERM, atUnixMs: Date.now() })),
+    );
     this.wasRead();
     if (outcome === undefined) throw new Error('one order has one outcome');
     return outcome;

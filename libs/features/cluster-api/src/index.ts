@@ -13,6 +13,8 @@ export {
   type ActionAuthor,
   PAST_TENSE,
   actionReason,
+  type MemberOrder,
+  parseMemberOrder,
   stillBeats,
   unknownMember,
 } from './events/action-texts.js';

@@ -1,5 +1,5 @@
 /** The operator commands drain, cordon, uncordon, evict and adopt. `forget` shares `sendAction`. */
-import type { OperatorAction, OperatorRequest, OperatorResult } from '@muster/contracts';
+import type { OperatorAction, OperatorResult } from '@muster/contracts';
 import { plain, rewordStored } from '@muster/explain';
 import { environmentIn } from '@muster/membership';
 import { postAction } from '../../cluster-client/post-action.js';
@@ -13,18 +13,22 @@ export interface ActionOptions extends ClusterOptions {
   readonly action: Exclude<OperatorAction, 'forget'>;
   readonly node: string;
   readonly reason: string;
+  /** The mark that `uncordon` leaves in place. */
+  readonly keep?: string | undefined;
   /** Do not ask first. */
   readonly yes: boolean;
 }
 
 export async function runAction(context: CliContext, options: ActionOptions): Promise<ExitCode> {
-  const { action, node, reason } = options;
+  const { action, node } = options;
   if (action === 'evict' && !options.yes) await confirm(context, node);
-  const answer = await sendAction(context, options, { action, node, reason });
+  const answer = await sendAction(context, options, options);
+  const other = answer.member.marks.find((mark) => mark === (action === 'drain' ? 'cordoned' : 'draining'));
+  const undo = `uncordon ${node}${other === undefined ? '' : ` --keep ${other}`}`;
   context.terminal.print(
     options.json
       ? JSON.stringify(answer, null, 2)
-      : sentence(action, node, answer, sameCluster(context.terminal.command, `uncordon ${node}`, options)),
+      : sentence(action, node, answer, sameCluster(context.terminal.command, undo, options)),
   );
   return EXIT.ok;
 }
@@ -33,11 +37,11 @@ export async function runAction(context: CliContext, options: ActionOptions): Pr
 export async function sendAction(
   context: CliContext,
   options: ClusterOptions,
-  { action, node, reason }: { readonly action: OperatorAction; readonly node: string; readonly reason: string },
+  { action, node, reason, keep }: Pick<ActionOptions, 'node' | 'reason' | 'keep'> & { readonly action: OperatorAction },
 ): Promise<OperatorResult> {
   const urls = urlsFor(context, options);
   const token = tokenFor(context, options);
-  const request: OperatorRequest = { reason, by: userOf(context) };
+  const request = { reason, by: userOf(context), keep };
   const answer = await postAction(urls, `/cluster/members/${encodeURIComponent(node)}/${action}`, request, {
     unknownMember: () => unknownMember(context, node, options),
     token,
@@ -71,10 +75,7 @@ function sentence(
     case 'cordon':
       return changed ? `${node} gets no new work, even after a restart. ${back}` : `${node} was already cordoned.`;
     case 'uncordon':
-      if (!changed) return `${node} was neither cordoned nor draining.`;
-      return member.marks.length > 0
-        ? `${node} is uncordoned; it is still ${member.marks.join(' and ')}, so it gets no work yet.`
-        : `${node} is uncordoned: it gets work again if its status allows (it is ${member.status}).`;
+      return describeUncordon(node, changed, member);
     case 'drain':
       return changed
         ? `${node} is draining: it finishes its current work and gets no new work. ${back}`
@@ -90,6 +91,16 @@ function sentence(
         ? `${node} is evicted: it is DOWN, and must restart to join again.`
         : `${node} was already gone (${member.status}: ${rewordStored(member.reason)}).`;
   }
+}
+
+function describeUncordon(node: string, changed: boolean, { marks, status }: OperatorResult['member']): string {
+  const still = `it is still ${marks.join(' and ')}, so it gets no work yet.`;
+  if (marks.length > 0)
+    return `${node} ${!changed ? 'is unchanged' : marks.includes('cordoned') ? 'is no longer draining' : 'is uncordoned'}; ${still}`;
+  if (!changed) return `${node} was neither cordoned nor draining.`;
+  return status === 'DOWN' || status === 'LEFT'
+    ? `${node} is uncordoned, but it is ${status}: it gets no work until it runs again.`
+    : `${node} is uncordoned: it gets work again if its status allows (it is ${status}).`;
 }
 
 function looksLikeResult(body: unknown): body is OperatorResult {

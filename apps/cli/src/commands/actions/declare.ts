@@ -1,5 +1,5 @@
 /** Declares the actions on members: `muster drain`, `cordon`, `uncordon`, `evict`, `adopt` and `forget`. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { CliContext } from '../../context.js';
 import type { ExitCode } from '../../exit-codes.js';
 import { type ClusterFlags, clusterOptionsOf, withClusterOptions } from '../../options/common-options.js';
@@ -10,6 +10,7 @@ import type { ActionOptions } from './action.js';
 interface ActionFlags extends ClusterFlags {
   readonly reason?: string;
   readonly yes?: boolean;
+  readonly keep?: string;
 }
 
 export function declareActions(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
@@ -28,13 +29,16 @@ export function declareActions(program: Command, context: CliContext, done: (cod
           action,
           node,
           reason: flags.reason ?? '',
+          keep: flags.keep,
           yes: flags.yes === true,
         }),
       );
     });
   command('drain', 'give a member no new work and let it finish its current work');
   command('cordon', 'give a node no new work, even after restarts');
-  command('uncordon', 'undo cordon and drain').alias('undrain');
+  command('uncordon', 'undo cordon and drain')
+    .alias('undrain')
+    .addOption(new Option('--keep <mark>', 'leave this mark in place').choices(['cordoned', 'draining']));
   command('evict', 'declare a member DOWN; it must restart to join again');
   command('adopt', 'give a service the environment that this member of it names');
   withClusterOptions(

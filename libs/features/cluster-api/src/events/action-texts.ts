@@ -19,6 +19,7 @@ import {
 } from '@muster/contracts';
 import { describeRejection, type Rejection, type SingleOutcome } from '@muster/membership';
 import { AppError } from '@muster/service-host';
+import { z } from 'zod';
 
 export const PAST_TENSE: Readonly<Record<OperatorAction, string>> = {
   cordon: 'cordoned',
@@ -91,6 +92,30 @@ export function actionReason(
 }
 
 const invalid = (message: string): AppError => new AppError('ORDER_INVALID', message, { statusCode: 400 });
+
+export const uncordonRequestSchema = operatorRequestSchema.extend({
+  /** Leaves this mark in place, and lifts only the other. Absent: lifts both. */
+  keep: z.enum(['cordoned', 'draining']).optional(),
+});
+
+export interface MemberOrder extends Pick<z.infer<typeof uncordonRequestSchema>, 'keep'> {
+  readonly action: OperatorAction;
+  readonly nodeId: string;
+  readonly reason: string;
+}
+
+/** Throws an `AppError` for an invalid body. */
+export function parseMemberOrder(
+  action: OperatorAction,
+  nodeId: string,
+  body: unknown,
+  author?: ActionAuthor,
+): MemberOrder {
+  const parsed = action === 'uncordon' ? uncordonRequestSchema.safeParse(body).data : undefined;
+  if (parsed === undefined) return { action, nodeId, reason: actionReason(action, body, author) };
+  const { keep, ...given } = parsed;
+  return { action, nodeId, keep, reason: actionReason(action, given, author) };
+}
 
 /** Throws an `AppError` for an invalid body. */
 export function parseMuteRequest(body: unknown): Required<MuteRequest> {

@@ -23,6 +23,7 @@ import { ApiJsonBody, ApiParameters, ApiRefusals } from '@muster/service-host';
 import { applyDecorators } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
 import type { z } from 'zod';
+import { uncordonRequestSchema } from '../events/action-texts.js';
 import { optionalParameter } from '../queries/cluster-request.js';
 
 export const NODE_ID = { name: 'nodeId', in: 'path', required: true, schema: PARAMETER_SCHEMAS.nodeId() };
@@ -75,7 +76,7 @@ export const ApiAction = (action: OperatorAction): MethodDecorator =>
   applyDecorators(
     ApiOperation({ operationId: `${action}Member`, summary: ACTIONS[action] }),
     ApiParameters(NODE_ID),
-    ApiJsonBody(operatorRequestSchema),
+    ApiJsonBody(action === 'uncordon' ? uncordonRequestSchema : operatorRequestSchema),
     ApiOkResponse({
       description: 'the member as it is now, and the index of the change',
       standardSchema: operatorResultSchema,

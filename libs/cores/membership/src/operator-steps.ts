@@ -1,0 +1,36 @@
+/** Turns an operator's request into the commands of one log entry. */
+import type { MemberRecord, OperatorAction } from '@muster/contracts';
+import { accountOf } from './account.js';
+import type { OperatorCommand } from './command.js';
+
+export type OperatorStep = Pick<OperatorCommand, 'kind' | 'nodeId' | 'reason' | 'incarnation'>;
+
+interface Order {
+  readonly action: OperatorAction;
+  readonly reason: string;
+  /** The mark that `uncordon` leaves in place. */
+  readonly keep?: 'cordoned' | 'draining' | undefined;
+}
+
+const KEPT = ' (kept)';
+
+/**
+ * The first step is the requested one. `uncordon` lifts both marks, so a mark that is to stay is set again in the same
+ * entry, which coordinators of earlier releases can apply too. There is no step if only that mark is set.
+ */
+export function listOperatorSteps(
+  { action, reason, keep }: Order,
+  record: MemberRecord,
+  membership: Parameters<typeof accountOf>[0],
+): OperatorStep[] {
+  const { nodeId, incarnation, marks } = record;
+  // Evict, forget and adopt target this incarnation, not one that replaces it meanwhile. Marks apply to the node.
+  const step = { kind: action, nodeId, reason, ...(['evict', 'forget', 'adopt'].includes(action) && { incarnation }) };
+  if (keep === undefined || !marks.includes(keep)) return [step];
+  const [kind, done, lifted] =
+    keep === 'cordoned' ? (['cordon', 'cordoned', 'draining'] as const) : (['drain', 'drained', 'cordoned'] as const);
+  if (!marks.includes(lifted)) return [];
+  const earlier =
+    accountOf(membership, record, 0).marked?.find(({ mark }) => mark === keep)?.reason ?? `${done} by an operator`;
+  return [step, { kind, nodeId, reason: earlier.endsWith(KEPT) ? earlier : earlier + KEPT }];
+}
