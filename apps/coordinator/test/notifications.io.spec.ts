@@ -72,7 +72,7 @@ test('a problem reaches a webhook, signed with each secret, while Slack hangs; i
           {
             title: 'web is down: web-1 is failing a critical health check',
             reason: 'It fails the check db: <!channel> refusé.',
-            link: 'https://muster.example/ui/problem?key=service%2Fweb',
+            link: expect.stringMatching(/^https:..muster.example.ui.problem\?key=service%2Fweb&opened=\d+$/),
             links: [{ name: 'Logs', url: 'https://logs.example/?s=web&m=web-1' }],
           },
         ],

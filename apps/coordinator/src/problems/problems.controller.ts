@@ -30,6 +30,8 @@ import {
   beginSilence,
   changeMute,
   endSilence,
+  noteMute,
+  noteSilence,
   type ProblemState,
   resolveProblem,
   type Silencing,
@@ -62,6 +64,12 @@ const REFUSALS = {
   conflict: { code: 'CONFLICT', statusCode: 409 },
 };
 
+interface SilenceOrder {
+  readonly action: 'begin' | 'end';
+  readonly by: string;
+  readonly reason: string | undefined;
+}
+
 @Controller('cluster')
 export class ProblemsController {
   constructor(
@@ -79,7 +87,8 @@ export class ProblemsController {
   mute(@Incoming() request: ClusterRequest): Promise<MuteResult> {
     const { key, forMs, ...given } = parseMuteRequest(request.body);
     const reason = actionReason('mute', given, this.authorOf(request));
-    return this.atLeader.perform(request, () => this.setMute(key, forMs, reason));
+    const by = authorName(given.by, this.authorOf(request));
+    return this.atLeader.perform(request, () => this.setMute({ key, forMs, reason }, by));
   }
 
   @Post('problems/silence')
@@ -168,7 +177,7 @@ export class ProblemsController {
     }
   }
 
-  private async setSilence(decide: (state: ProblemState) => Silencing, note: object): Promise<SilenceResult> {
+  private async setSilence(decide: (state: ProblemState) => Silencing, note: SilenceOrder): Promise<SilenceResult> {
     const { agreed } = this.watch;
     this.requireProblemState('silences');
     const outcome = decide(agreed.state);
@@ -177,19 +186,25 @@ export class ProblemsController {
       throw new AppError(code, outcome.message, { statusCode });
     }
     const { id, kind, key, hosts } = outcome.result.silence;
-    if (await agreed.writeOrder(outcome.edits, { ...note, id, kind, problem: key, hosts }, SILENCED))
+    const notes = noteSilence(agreed.stored, outcome.result, note.action, {
+      by: note.by,
+      atUnixMs: this.clock.nowUnixMs(),
+    });
+    if (await agreed.writeOrder([...outcome.edits, ...notes], { ...note, id, kind, problem: key, hosts }, SILENCED))
       return outcome.result;
     throw new NotNow('the silence was not agreed on');
   }
 
-  private async setMute(key: string, forMs: number, reason: string): Promise<MuteResult> {
+  private async setMute(order: Parameters<typeof changeMute>[1], by: string): Promise<MuteResult> {
+    const { key, forMs, reason } = order;
     const { agreed } = this.watch;
     this.requireProblemState('mutes');
-    const outcome = changeMute(agreed.state, { key, forMs, reason }, this.clock.nowUnixMs());
+    const outcome = changeMute(agreed.state, order, this.clock.nowUnixMs());
     if ('refused' in outcome) throw refused(outcome.message);
     if (outcome.edits.length === 0) return outcome.result;
+    const notes = noteMute(agreed.stored, order, { by, atUnixMs: this.clock.nowUnixMs() });
     // A mute is idempotent, so a retry is safe.
-    if (await agreed.writeOrder(outcome.edits, { kind: 'mute', problem: key, forMs, reason }, SILENCED))
+    if (await agreed.writeOrder([...outcome.edits, ...notes], { kind: 'mute', problem: key, forMs, reason }, SILENCED))
       return outcome.result;
     throw new NotNow('the mute was not agreed on');
   }

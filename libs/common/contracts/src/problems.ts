@@ -92,7 +92,7 @@ export const timelineEntrySchema = z.object({
   atUnixMs: z.int().min(0),
   /**
    * `deployment`, `pod`, `opened`, `changed`, `affected`, `improved`, `recovering`, `over`, `returned`, `merged`, `outlasting`,
-   * or `accepted` for a slowdown that closes without having ended. More may be added.
+   * `operator` for a silence or mute that begins or ends, or `accepted` for a slowdown that closes without having ended. More may be added.
    */
   kind: z.string(),
   /** Contains names, but no other text supplied by members. */

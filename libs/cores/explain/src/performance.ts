@@ -51,6 +51,23 @@ export function formatOperationErrors(row: PerformanceRow, operations: readonly 
   return `${formatFailedShare({ count, failed })} of operations get an error; only server faults count as failed`;
 }
 
+/**
+ * A call that fails before its operation is sent, as without a connection, counts for no operation. These rows stand
+ * for such calls, so that a list of operations without errors does not hide an outage.
+ */
+export const listUnsentOperations = (
+  peers: readonly PerformanceRow[],
+  operations: readonly OperationRow[],
+): OperationRow[] =>
+  peers.flatMap(({ name: peer, count, failed, perSecond }) => {
+    const own = operations.filter((operation) => operation.peer === peer);
+    const unsent = failed - own.reduce((sum, operation) => sum + operation.failed, 0);
+    // The two counts arrive at different times, so a small difference says nothing.
+    if (own.length === 0 || unsent <= failed / 2) return [];
+    const figures = { count: unsent, failed: unsent, perSecond: (perSecond * unsent) / count, meanMs: null, share: 0 };
+    return { name: 'calls that failed before an operation was sent', peer, ...figures };
+  });
+
 /** `96% refused (4xx)`. Empty if all was answered with a success or has failed. */
 export const formatStatuses = ({ count, refused, redirected }: WorkFigures): string =>
   Object.entries({ 'refused (4xx)': refused, 'redirected (3xx)': redirected })

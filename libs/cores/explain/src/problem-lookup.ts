@@ -1,5 +1,6 @@
 /** Which problem a key leads to, and what open problems say about a service. */
-import type { Affected, ClusterProblems, Problem, ServiceStatus } from '@muster/contracts';
+import type { Affected, ClusterProblems, MemberRecord, Problem, ServiceStatus } from '@muster/contracts';
+import { isServing } from './brief.js';
 import { plain } from './format.js';
 
 export const affectedIn = ({ affected }: Problem, key: string): Affected | undefined =>
@@ -8,6 +9,9 @@ export const affectedIn = ({ affected }: Problem, key: string): Affected | undef
 /** Whether that is its key, or the key of another address of its cause. */
 export const hasKey = (problem: Pick<Problem, 'key' | 'aliases'>, key: string): boolean =>
   problem.key === key || problem.aliases?.includes(key) === true;
+
+/** Without a majority nothing is agreed, so each coordinator has its own opening time for that problem. */
+const MAJORITY_SPREAD_MS = 30_000;
 
 /**
  * The open problem with that key, else an open one that affects it, else the latest closed one.
@@ -21,10 +25,12 @@ export function findProblem(
   const isOwn = (one: Problem): boolean => one.key === key;
   const isAffecting = (one: Problem): boolean =>
     affectedIn(one, key) !== undefined || hasKey(one, key) || one.dependencies?.includes(key) === true;
-  if (openedAtUnixMs !== undefined)
-    return [...problems, ...closed].find(
-      (one) => isOwn(one) && secondOf(one.openedAtUnixMs) === secondOf(openedAtUnixMs),
-    );
+  if (openedAtUnixMs !== undefined) {
+    const own = [...problems, ...closed].filter(isOwn);
+    const isNear = (problem: Problem): boolean =>
+      key === 'cluster/majority' && Math.abs(problem.openedAtUnixMs - openedAtUnixMs) < MAJORITY_SPREAD_MS;
+    return own.find((problem) => secondOf(problem.openedAtUnixMs) === secondOf(openedAtUnixMs)) ?? own.find(isNear);
+  }
   return problems.find(isOwn) ?? problems.find(isAffecting) ?? closed.find((one) => isOwn(one) || isAffecting(one));
 }
 
@@ -35,31 +41,68 @@ export const concerns = (problem: Problem, service: string): boolean =>
   problem.service === service || affectedIn(problem, `service/${service}`) !== undefined;
 
 export interface ShownService extends ServiceStatus {
-  /** Replaces the state, which looks only at members, while a problem concerns a service without a faulty one. */
-  readonly trouble?: 'degraded' | 'affected' | 'recovering' | 'down';
+  /** Replaces the state, which looks only at members. `failing`: its own problem is critical, although it has members. */
+  readonly trouble?: 'degraded' | 'affected' | 'recovering' | 'failing' | 'down';
+  /** Others are affected by its problem. */
+  readonly isCause?: true;
 }
 
 /** The API calls a service `impaired` that people know as degraded, like a member. */
 export const formatServiceState = (state: ServiceStatus['state']): string =>
   state === 'impaired' ? 'degraded' : state;
 
-/** Adds what open problems say to each service. Those that plainly serve come after those that a problem concerns. */
-export function withProblems(services: readonly ServiceStatus[], problems: readonly Problem[]): ShownService[] {
+type Running = Pick<MemberRecord, 'service' | 'status' | 'marks' | 'failing' | 'excluded'>;
+
+/**
+ * Adds what open problems say to each service. Causes come first, and those that plainly serve last. With `members`, a
+ * service whose members fail only because of another is affected, and not down.
+ */
+export function withProblems(
+  services: readonly ServiceStatus[],
+  problems: readonly Problem[],
+  members: readonly Running[] = [],
+): ShownService[] {
   const shown = services.map((service): ShownService => {
-    const own = problems.filter((one) => concerns(one, service.name));
-    const problem = own.find(({ kind }) => kind !== 'back') ?? own[0];
+    const all = problems.filter((problem) => concerns(problem, service.name));
+    const problem = all.find(({ kind }) => kind !== 'back') ?? all[0];
     if (problem === undefined) return service;
     const affected = affectedIn(problem, `service/${service.name}`);
-    const after = (effect = ''): string => plain(effect === '' ? problem.title : `${effect} (${problem.title})`);
-    // A process that fails at its start never joins, so the service looks as if it had been stopped.
-    if (service.state === 'down' && service.faultyCount === 0 && problem.fault === 'start' && affected === undefined)
-      return { ...service, trouble: 'down', reason: 'its new process fails at start' };
-    if (service.state !== 'serving')
-      return affected === undefined ? service : { ...service, reason: after(service.reason) };
-    const trouble = problem.kind === 'back' ? 'recovering' : affected === undefined ? 'degraded' : 'affected';
-    return { ...service, trouble, reason: after(affected?.effect || affected?.evidence) };
+    return affected === undefined ? withOwnProblem(service, problem) : asVictim(service, problem, affected, members);
   });
-  const rank = ({ faultyCount, trouble }: ShownService): number =>
-    faultyCount > 0 ? 0 : trouble === undefined ? 2 : 1;
+  const rank = ({ isCause, faultyCount, trouble }: ShownService): number =>
+    isCause ? 0 : faultyCount > 0 ? 1 : trouble === undefined ? 3 : 2;
   return shown.toSorted((a, b) => rank(a) - rank(b));
+}
+
+function withOwnProblem(service: ServiceStatus, problem: Problem): ShownService {
+  const { key, kind, fault, severity, cause, title } = problem;
+  // A process that fails at its start never joins, so the service looks as if it had been stopped.
+  if (service.state === 'down' && service.faultyCount === 0 && fault === 'start')
+    return { ...service, trouble: 'down', reason: 'its new process fails at start' };
+  if (kind === 'back')
+    return service.state === 'serving' ? { ...service, trouble: 'recovering', reason: plain(title) } : service;
+  const isOwn = key === `service/${service.name}`;
+  const shown: ShownService =
+    isOwn && problem.affected?.length && cause?.kind !== 'unknown' ? { ...service, isCause: true } : service;
+  if (service.state === 'down') return shown;
+  if (isOwn && severity === 'critical') return { ...shown, trouble: 'failing', reason: plain(title) };
+  return service.state === 'serving' ? { ...shown, trouble: 'degraded', reason: plain(title) } : shown;
+}
+
+function asVictim(
+  service: ServiceStatus,
+  { kind, title }: Problem,
+  affected: Affected,
+  members: readonly Running[],
+): ShownService {
+  const after = (effect: string): string => plain(effect === '' ? title : `${effect} (${title})`);
+  const own = members.filter((member) => member.service === service.name);
+  if (service.state !== 'serving' && !own.some(isServing)) return { ...service, reason: after(service.reason) };
+  const trouble = kind === 'back' ? 'recovering' : 'affected';
+  return {
+    ...service,
+    ...(own.length > 0 && { servingCount: own.filter(isServing).length }),
+    trouble,
+    reason: after(affected.effect || affected.evidence),
+  };
 }

@@ -90,3 +90,25 @@ test.each([
 ])('%j stays text in Markdown', (reason, line) => {
   expect(markdown({ reason }).split('\n')).toContain(line);
 });
+
+test('a lost majority is found although each coordinator has its own opening time for it', () => {
+  const all = { problems: [{ ...problem, key: 'cluster/majority' }], closed: [] };
+  expect([12_000, 99_000].map((at) => findProblem(all, 'cluster/majority', at))).toEqual([all.problems[0], undefined]);
+});
+
+test.each([
+  ['DEGRADED', 'affected', 1],
+  ['DOWN', undefined, 0],
+] as const)(
+  'the cause comes first and is failing, and a caller whose member is %s is %s',
+  (status, trouble, servingCount) => {
+    const services = [
+      { name: 'web', state: 'down', faultyCount: 1, servingCount: 0, reason: 'it fails' },
+      { name: 'orders', state: 'impaired', faultyCount: 1 },
+    ] as ServiceStatus[];
+    const ofOrders = { ...problem, key: 'service/orders', service: 'orders', affected: [hit('web', 'service/orders')] };
+    const [cause, caller] = withProblems(services, [ofOrders], [{ service: 'web', status, marks: [] }]);
+    expect(cause).toMatchObject({ name: 'orders', trouble: 'failing', isCause: true });
+    expect([caller?.trouble, caller?.servingCount]).toEqual([trouble, servingCount]);
+  },
+);

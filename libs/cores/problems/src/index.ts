@@ -40,6 +40,7 @@ export { pingFault } from './notify/ping.js';
 export { withSilences } from './silences/matching.js';
 export { beginSilence, endSilence, listedSilences, type Silencing } from './silences/requests.js';
 export { changeMute } from './silences/mutes.js';
+export { noteMute, noteSilence } from './silences/timeline-notes.js';
 export { problemHistory } from './state/past-problems.js';
 export { aliasesOf } from './topology/identities.js';
 export { resolveProblem } from './state/resolution.js';

@@ -14,6 +14,9 @@ const MARGIN_MS = { before: 600_000, after: 180_000 };
  */
 const ROWS_MAX = 5;
 
+/** The first failures of a problem may come this long before it opens. */
+const ONSET_MS = 30_000;
+
 const buildSnapshotId = ({ key, openedAtUnixMs }: Problem): string => `${openedAtUnixMs} ${key}`;
 
 /**
@@ -33,7 +36,11 @@ export function* performanceOfProblem(problem: Problem, facts: PerformanceFacts)
   const candidateKeys = [problem.key, `service/${service ?? ''}`, ...affected.map(({ key }) => key)];
   const key = candidateKeys.find((candidate) => series.slots(candidate, range).length > 0) ?? problem.key;
   const { rows } = yield* performanceOf({ key, fromUnixMs: openedAtUnixMs, untilUnixMs: closedAtUnixMs }, facts);
-  const harmedRows = listHarmedRows(rows, problem);
+  const before = yield* performanceOf(
+    { key, fromUnixMs: range.fromUnixMs, untilUnixMs: openedAtUnixMs - ONSET_MS },
+    facts,
+  );
+  const harmedRows = listHarmedRows(rows, before.rows, problem);
   const row = harmedRows.length < rows.length / 2 ? harmedRows[0]?.name : undefined;
   return yield* performanceOf({ key, row, ...range }, facts);
 }
@@ -41,10 +48,16 @@ export function* performanceOfProblem(problem: Problem, facts: PerformanceFacts)
 /**
  * Lists the rows that show the problem, with the worst row first. If no rows can be singled out, all rows are returned.
  */
-function listHarmedRows(rows: PerformanceRow[], { fault = '' }: Problem): PerformanceRow[] {
+function listHarmedRows(
+  rows: PerformanceRow[],
+  before: PerformanceRow[],
+  { key, fault = '', downCount }: Problem,
+): PerformanceRow[] {
+  // Lost members answer on no route.
+  if (downCount !== undefined && key.startsWith('service/')) return rows;
   if (fault === 'slow-traffic' || fault === 'no-traffic') return rows;
   if (fault.startsWith('slow-')) return listSlowRows(rows);
-  return fault === 'rejected' ? listRejectingRows(rows) : listFailingRows(rows);
+  return fault === 'rejected' ? listRejectingRows(rows) : listFailingRows(rows, before);
 }
 
 function listSlowRows(rows: PerformanceRow[]): PerformanceRow[] {
@@ -58,11 +71,16 @@ function listRejectingRows(rows: PerformanceRow[]): PerformanceRow[] {
   return rejecting.length === 1 ? rejecting : rows;
 }
 
-function listFailingRows(rows: PerformanceRow[]): PerformanceRow[] {
+/** A route that fails no more than twice as often as before the problem has only its usual errors. */
+function listFailingRows(rows: PerformanceRow[], before: PerformanceRow[]): PerformanceRow[] {
+  const failsMore = ({ name, count, failed }: PerformanceRow): boolean => {
+    const earlier = before.find((row) => row.name === name);
+    return failed > (earlier?.count ? Math.min(0.9, (2 * earlier.failed) / earlier.count) * count : 0);
+  };
   // No route is singled out if requests wait on other routes but not on the worst route. The failures of the worst
   // route may then be unrelated to the problem.
   const waitsOnlyElsewhere = !rows[0]?.waiting && rows.some(({ waiting }) => waiting);
-  return waitsOnlyElsewhere ? rows : rows.filter(({ failed, waiting }) => failed > 0 || waiting);
+  return waitsOnlyElsewhere ? rows : rows.filter((row) => failsMore(row) || row.waiting);
 }
 
 /**

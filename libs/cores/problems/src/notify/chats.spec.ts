@@ -37,7 +37,9 @@ test("in Slack's blocks, a member's text is plain text and the only link is ours
   const json = JSON.stringify(blocks);
   expect(json).toContain(`{"type":"rich_text_preformatted","elements":[{"type":"text","text":"${COMMAND}"}]}`);
   expect(json).toContain(`{"type":"text","text":"Details: ${reason}"}`);
-  expect(json.match(/"url":".*?"/g)).toEqual(['"url":"https://muster.example/ui/problem?key=dependency%2Fdb%3A1"']);
+  expect(json.match(/"url":".*?"/g)).toEqual([
+    '"url":"https://muster.example/ui/problem?key=dependency%2Fdb%3A1&opened=1000"',
+  ]);
   expect(text).toContain('&lt;!channel&gt; @\u200Bhere [pay]\u200B(https://a.example)');
 });
 

@@ -45,11 +45,11 @@ test('a message says what to do before its details, and ends with the key and a 
     'What to do: Fix it.',
     `Details: ${problem.reason}`,
     FOOTER,
-    'https://muster.example/ui/problem?key=group%2Fa%26b',
+    'https://muster.example/ui/problem?key=group%2Fa%26b&opened=1000',
     '',
     '✅ Resolved after 40 s: Consumer group a&b is stuck',
     'Key: group/a&b',
-    'https://muster.example/ui/problem?key=group%2Fa%26b',
+    'https://muster.example/ui/problem?key=group%2Fa%26b&opened=1000',
   ]);
 });
 
@@ -143,7 +143,7 @@ test('a closed alert has ended also for an Alertmanager whose clock is a minute 
 });
 
 const withReason = (reason: string): ProblemNotification[] => [{ ...opened, problem: { ...problem, reason } }];
-const LINK = 'https://muster.example/ui/problem?key=group%2Fa%26b';
+const LINK = 'https://muster.example/ui/problem?key=group%2Fa%26b&opened=1000';
 const HEADING = '[shop] 🔴 Critical: Consumer group a&b is stuck';
 
 test('text for Discord can mention nobody, and has no Markdown but our link', () => {

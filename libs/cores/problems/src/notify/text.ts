@@ -61,8 +61,11 @@ export const AFTER_EXPECTED = 'It has grown or lasted beyond what was expected';
 const UNREACHED_MAX = 3;
 const SEVERITY_LABELS: Readonly<Record<Severity, string>> = { critical: '🔴 Critical', warning: '🟠 Warning' };
 
-export const buildProblemLink = ({ key }: Problem, { pageUrl }: Sender): string | null =>
-  pageUrl === null ? null : `${pageUrl}/ui/problem?key=${encodeURIComponent(key.toWellFormed())}`;
+/** The link names the opening time, so that it leads to this very problem also after later ones with its key. */
+export const buildProblemLink = ({ key, openedAtUnixMs }: Problem, { pageUrl }: Sender): string | null =>
+  pageUrl === null
+    ? null
+    : `${pageUrl}/ui/problem?key=${encodeURIComponent(key.toWellFormed())}&opened=${openedAtUnixMs}`;
 
 export const listTeamLinks = (subject: LinkSubject, { linksOf }: Sender): TeamLink[] => linksOf?.(subject) ?? [];
 

@@ -11,10 +11,19 @@ export const TIMELINE_MAX = 20;
  */
 const SAME_EVENT_MS = 120_000;
 
-/** Adds entries to the problem's timeline. If the timeline gets too long, entries are removed from its middle. */
+/** So many of the latest entries always stay. */
+const LATEST_COUNT = 4;
+
+/**
+ * Adds entries to the problem's timeline. If the timeline gets too long, entries are removed from its middle. What
+ * operators did goes last, because nothing else records it.
+ */
 export function addToTimeline(problem: Problem, entries: readonly TimelineEntry[]): Problem {
   const timeline = [...(problem.timeline ?? []), ...entries].sort((a, b) => a.atUnixMs - b.atUnixMs);
-  timeline.splice(TIMELINE_MAX / 2, Math.max(0, timeline.length - TIMELINE_MAX));
+  while (timeline.length > TIMELINE_MAX) {
+    const offset = timeline.slice(TIMELINE_MAX / 2, -LATEST_COUNT).findIndex(({ kind }) => kind !== 'operator');
+    timeline.splice(TIMELINE_MAX / 2 + Math.max(0, offset), 1);
+  }
   return { ...problem, timeline };
 }
 

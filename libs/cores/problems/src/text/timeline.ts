@@ -1,6 +1,6 @@
 /** Words the entries that are added to the timeline of a problem when it changes. */
-import type { Affected, TimelineEntry } from '@muster/contracts';
-import { formatNames } from '@muster/explain';
+import type { Affected, SilenceNote, TimelineEntry } from '@muster/contracts';
+import { capital, formatNames, formatSeconds, plain } from '@muster/explain';
 
 type Entry = Omit<TimelineEntry, 'atUnixMs'>;
 
@@ -15,6 +15,20 @@ export const wordOutlasting = (key: string): Entry => ({
   text: `Still open after ${key} was resolved`,
 });
 export const wordMerge = (key: string): Entry => ({ kind: 'merged', text: `Merged into ${key}` });
+
+const SILENCE_WORDS: Readonly<Record<string, readonly [begun: string, noun: string]>> = {
+  acknowledged: ['Acknowledged', 'acknowledgement'],
+  expected: ['Marked as expected', 'mark as expected'],
+  maintenance: ['Put in maintenance', 'maintenance'],
+  muted: ['Muted', 'mute'],
+};
+export const wordSilence = ({ kind, by, reason }: Pick<SilenceNote, 'kind' | 'by' | 'reason'>): string =>
+  `${SILENCE_WORDS[kind]?.[0] ?? 'Silenced'} by ${by}${reason && `: ${reason}`}`;
+export const wordSilenceEnd = (kind: string, by: string): string =>
+  `The ${SILENCE_WORDS[kind]?.[1] ?? 'silence'} was ended by ${plain(by) || 'an operator'}`;
+/** `reason` names the author, as in `muted by ada: new kernel`. */
+export const wordMute = (reason: string, forMs: number): string =>
+  `${capital(plain(reason))} (for ${formatSeconds(forMs)})`;
 
 export function wordAffectedEntries(affected: readonly Affected[], atUnixMs: number): TimelineEntry[] {
   const names = affected.map(({ name }) => name);
