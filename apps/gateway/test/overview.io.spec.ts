@@ -153,7 +153,7 @@ test('coordinators are told as their leader knows them, and as silent when none 
   expect(coordinatorsViewSchema.parse(await get(running, '/cluster/coordinators'))).toMatchObject({
     leaderId: null,
     hasQuorum: false,
-    coordinators: [{ nodeId: 'c1', state: 'silent' }],
+    coordinators: [{ nodeId: 'c1', state: 'silent', silentMs: null }],
   });
 });
 

@@ -1,12 +1,15 @@
 /** Reads what the services of a cluster call. */
-import type { CallTarget, ClusterDependencies } from '@muster/contracts';
+import type { ClusterDependencies } from '@muster/contracts';
 import { getJson, type Token } from './http-json.js';
 
 const ANSWER_MS_MAX = 3000;
 
 /** Empty if the cluster is older, or no coordinator answers. */
-export async function readDependencies(url: string, token: Token): Promise<CallTarget[]> {
+export async function readDependencies(
+  url: string,
+  token: Token,
+): Promise<Required<Pick<ClusterDependencies, 'dependencies' | 'jobServices'>>> {
   const answer = await getJson(`${url}/cluster/dependencies`, ANSWER_MS_MAX, { token }).catch(() => null);
-  const { dependencies } = Object(answer?.body) as Partial<ClusterDependencies>;
-  return Array.isArray(dependencies) ? dependencies : [];
+  const { dependencies, jobServices = [] } = Object(answer?.body) as Partial<ClusterDependencies>;
+  return { dependencies: Array.isArray(dependencies) ? dependencies : [], jobServices };
 }

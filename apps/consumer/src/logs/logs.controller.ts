@@ -1,8 +1,9 @@
-/** `GET /logs`, `GET /logs/count`, `GET /events`: what was stored. `GET /logs/databases`: where. */
+/** `GET /logs`, `GET /logs/count`, `GET /logs/services`, `GET /events`: what was stored. `GET /logs/databases`: where. */
 import { type ClusterEvent, logCountSchema, storedEventsSchema, storedLogsSchema } from '@muster/contracts';
 import { Allow, ApiParameters, ApiRefusals } from '@muster/service-host';
 import { Controller, Get, Inject, Query, UseGuards } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
+import { z } from 'zod';
 import { accepted, answered } from '../query/answers.js';
 import { CallerGone } from '../query/caller-gone.js';
 import { type Parsed, parseEventPage, parseLogFilter, parseLogPage } from '../query/filters.js';
@@ -57,6 +58,21 @@ export class LogsController {
         count: await answered(this.reader.count(filter, callerGone)),
       }
     );
+  }
+
+  @Get('logs/services')
+  @UseGuards(GroupDatabaseGuard)
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'listLogServices',
+    summary: "The services that have records in this consumer's database.",
+  })
+  @ApiOkResponse({
+    description: 'the first 1,000 by name',
+    standardSchema: z.object({ services: z.array(z.string()) }),
+  })
+  async services(@CallerGone() callerGone: AbortSignal): Promise<{ services: string[] }> {
+    return { services: await answered(this.reader.services(callerGone)) };
   }
 
   @Get('logs/databases')

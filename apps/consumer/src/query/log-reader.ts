@@ -15,7 +15,7 @@ import { queryRows } from '../database/query-rows.js';
 import { queryTimeout } from './answers.js';
 import { encodeCursor } from './cursor.js';
 import type { EventFilter, LogFilter, Page } from './filters.js';
-import { countMatches, type LogRow, newestMatches, type Run } from './log-search.js';
+import { countMatches, type LogRow, newestMatches, type Run, storedServices } from './log-search.js';
 import { bytesOfJson, isOversize, withinPageBytes } from './page-bytes.js';
 
 export interface LogItem {
@@ -55,6 +55,10 @@ export class LogReader {
 
   count(filter: LogFilter, callerGone?: AbortSignal): Promise<number> {
     return this.search((run) => countMatches(run, filter, this.database.layout), callerGone);
+  }
+
+  services(callerGone?: AbortSignal): Promise<string[]> {
+    return this.search((run) => storedServices(run, this.database.layout), callerGone);
   }
 
   async events(

@@ -88,6 +88,16 @@ export async function countMatches(run: Run, search: Search, layout: Layout): Pr
   return total;
 }
 
+const SERVICES_MAX = 1000;
+
+/** A block holds the records of one service, so no block is opened. */
+export async function storedServices(run: Run, layout: Layout): Promise<string[]> {
+  const tables = layout.kind === 'table' ? ['log_record'] : [RECENT.name, UNCONVERTED.name, 'log_block'];
+  const all = tables.map((table) => `SELECT DISTINCT service FROM ${table}`).join(' UNION ');
+  const rows = await run<{ service: string }>([`${all} ORDER BY service LIMIT ${SERVICES_MAX}`, []]);
+  return rows.map(({ service }) => service);
+}
+
 async function countIn(run: Run, source: Source, search: Search): Promise<number> {
   const [row] = await run<{ count: string }>(recordCount(source, search));
   return Number(row?.count);

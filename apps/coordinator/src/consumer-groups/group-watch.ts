@@ -1,6 +1,14 @@
 /** The leader's view of consumer groups, from members and brokers. Not stored: a new leader starts afresh. */
 import type { Timers } from '@muster/base';
-import { BacklogJudge, MemberReports, RemedyTurns, type ReportingMember, withBlame } from '@muster/consumption';
+import {
+  BacklogJudge,
+  compareGroups,
+  listAbandonedGroups,
+  MemberReports,
+  RemedyTurns,
+  type ReportingMember,
+  withBlame,
+} from '@muster/consumption';
 import type { Beat, ConsumerGroups, Logger, RemedyTurn } from '@muster/contracts';
 import { GroupReader, kafkaOptions } from '@muster/messaging';
 import { KafkaWatch, type Reader } from './kafka-watch.js';
@@ -88,6 +96,16 @@ export class GroupWatch {
       kafkas,
       groups: groups.filter(({ group }) => group === name).map((it) => ({ ...it, partitions: partitionsIn(it.kafka) })),
     };
+  }
+
+  /** Like `view`, with the groups whose consumers are all DOWN. Problems leave those out: the loss is their cause. */
+  shown(name: string | null): ConsumerGroups {
+    const { members, prefix } = this.options;
+    const view = this.view(name);
+    const abandoned = listAbandonedGroups(members(), view.groups, prefix).filter(
+      ({ group }) => group === (name ?? group),
+    );
+    return { ...view, groups: [...abandoned, ...view.groups].toSorted(compareGroups) };
   }
 
   turn(nodeId: string, group: string): RemedyTurn {

@@ -29,7 +29,15 @@ export class ReportViews {
     const atMs = this.timers.nowMs();
     if (this.last !== null && atMs - this.last.atMs < SHARED_MS) return this.last.answer;
     const facts = { ...this.facts(), aliases: this.config.problems.aliases };
-    const answer = dependenciesOf(facts, aliasesOf(facts, this.inputs.state.carried.learned.names));
+    const withMembers = new Set(facts.members.map(({ service }) => service));
+    const jobServices = [...this.reports.baselines.services]
+      .filter(([name]) => !withMembers.has(name))
+      .map(([name, { programs }]) => ({ name, jobs: programs.list() }))
+      .filter(({ jobs }) => jobs.length > 0);
+    const answer = {
+      ...dependenciesOf(facts, aliasesOf(facts, this.inputs.state.carried.learned.names)),
+      ...(jobServices.length > 0 && { jobServices }),
+    };
     this.last = { atMs, answer };
     return answer;
   }

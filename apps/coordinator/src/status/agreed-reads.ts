@@ -138,7 +138,7 @@ export class AgreedReads implements ClusterReads {
 
   /** Only the leader watches consumer groups. */
   groups(request: ClusterRequest): Promise<object> {
-    const here = () => this.reads.answer(request, () => this.consumerGroups.view(queryOf(request, 'group') || null));
+    const here = () => this.reads.answer(request, () => this.consumerGroups.shown(queryOf(request, 'group') || null));
     return queryOf(request, 'consistency') === 'stale' ? here() : this.atLeader.perform(request, here);
   }
 

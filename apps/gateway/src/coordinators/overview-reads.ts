@@ -119,7 +119,7 @@ export class OverviewReads implements ConsistentReads {
 
   /** Fallback when none answers: the coordinators of the last view, shown as silent. */
   private unanswering(): CoordinatorsView {
-    const { membership = {}, term = 0, ageMs = 0 } = this.options.view.status() ?? {};
+    const { membership = {}, term = 0 } = this.options.view.status() ?? {};
     return {
       leaderId: null,
       term,
@@ -134,7 +134,8 @@ export class OverviewReads implements ConsistentReads {
           state: 'silent',
           voter: true,
           behind: null,
-          silentMs: ageMs,
+          // The age of the view is the time without a quorum, and the last of them may have answered long after that.
+          silentMs: null,
           rttMs: null,
           httpUrl: httpUrl ?? '',
         })),

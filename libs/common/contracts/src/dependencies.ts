@@ -1,5 +1,6 @@
 /** What `GET /cluster/dependencies` answers: whom members call, and how that goes. See `docs/guides/dependencies.md`. */
 import { z } from 'zod';
+import { jobStatusSchema } from './jobs.js';
 
 /** The calls of one service to one target, in the last 10 s. */
 export const callerFiguresSchema = z.object({
@@ -41,6 +42,8 @@ export const clusterDependenciesSchema = z.object({
   /** Addresses that belong to no member. Failing ones come first. */
   dependencies: z.array(callTargetSchema),
   services: z.array(callTargetSchema),
+  /** The services that have no member, and only programs that are meant to end. Absent: none. */
+  jobServices: z.array(z.object({ name: z.string(), jobs: z.array(jobStatusSchema) })).optional(),
   /** Targets beyond the 500 that are listed. */
   omittedCount: z.int().min(0),
 });

@@ -1,7 +1,7 @@
 import type { ConsumerGroup } from '@muster/contracts';
 import { checkNameOf, checkOf } from './check.js';
 import type { ConsumerVerdict } from './inside/consumer-judge.js';
-import { MemberReports } from './member-reports.js';
+import { listAbandonedGroups, MemberReports } from './member-reports.js';
 
 const STUCK: ConsumerVerdict = { state: 'stuck', cause: 'hanging', reason: 'it hangs' };
 const member = (nodeId: string, group: string, verdict: ConsumerVerdict, status = 'HEALTHY') => ({
@@ -69,5 +69,19 @@ test('members that are stuck for different reasons are all named, beside what on
     { nodeId: 'a', reason: 'it hangs' },
     { nodeId: 'b', reason: 'it fails' },
     reasons[1],
+  ]);
+});
+
+test('a group whose consumers are all down stays listed, unless it is known otherwise or nobody is meant to read it', () => {
+  const idle = { state: 'idle' } as const;
+  const members = [
+    member('a', 'mail', idle, 'DOWN'),
+    member('b', 'billing', idle, 'DOWN'),
+    member('c', 'left', idle, 'LEFT'),
+    { ...member('d', 'own-of-d', idle, 'DOWN'), isReplaced: true },
+    member('e', 'coordinator-e', idle, 'DOWN'),
+  ];
+  expect(listAbandonedGroups(members, [seen('main', 'billing')])).toMatchObject([
+    { group: 'mail', state: 'unowned', members: ['a'] },
   ]);
 });

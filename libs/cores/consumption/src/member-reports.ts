@@ -1,6 +1,6 @@
 /** Combines the agents' reports of their consumers with the brokers' view. */
 import type { CheckResult, ConsumerGroup, ConsumptionState } from '@muster/contracts';
-import { type ConsumerReport, reportsIn } from './check.js';
+import { type ConsumerReport, isReportedAs, reportsIn } from './check.js';
 import { groupInCheck } from './texts.js';
 import type { Recognise } from './outside/reading.js';
 import { RANK, REASONS_MAX } from './states.js';
@@ -8,6 +8,7 @@ import { RANK, REASONS_MAX } from './states.js';
 export interface ReportingMember {
   readonly nodeId: string;
   readonly status: string;
+  readonly isReplaced?: boolean | undefined;
   readonly vitals: { readonly checks: readonly CheckResult[] } | null;
 }
 
@@ -74,13 +75,43 @@ export class MemberReports {
       const reports = all.filter((report) => !used.has(report));
       if (reports.length > 0) groups.push(withReports({ ...UNSEEN, group }, reports));
     }
-    return complete(groups).toSorted((a, b) => RANK[a.state] - RANK[b.state] || (a.group < b.group ? -1 : 1));
+    return complete(groups).toSorted(compareGroups);
   }
 
   private of(group: string): readonly Report[] {
     const bare = group.startsWith(this.prefix) ? group.slice(this.prefix.length) : group;
     return this.byGroup.get(groupInCheck(group)) ?? this.byGroup.get(groupInCheck(bare)) ?? [];
   }
+}
+
+/** Worst first. */
+export const compareGroups = (a: ConsumerGroup, b: ConsumerGroup): number =>
+  RANK[a.state] - RANK[b.state] || (a.group < b.group ? -1 : 1);
+
+/**
+ * The groups that only DOWN members have reported. Unless brokers are asked, nothing else knows of them. A coordinator's
+ * own group is left out, because nobody is meant to take it over.
+ */
+export function listAbandonedGroups(
+  members: Iterable<ReportingMember>,
+  known: readonly ConsumerGroup[],
+  prefix = '',
+): ConsumerGroup[] {
+  const reports = [...members]
+    .filter(({ status, isReplaced }) => status === 'DOWN' && isReplaced !== true)
+    .flatMap(({ nodeId, vitals }) => reportsIn(vitals?.checks ?? []).map(({ group }) => ({ group, nodeId })))
+    .filter(({ group, nodeId }) => group !== `coordinator-${nodeId}`)
+    .filter(({ group }) => !known.some((other) => isReportedAs(other.group, group, prefix)));
+  return Array.from(
+    Map.groupBy(reports, ({ group }) => group),
+    ([group, own]) => ({
+      ...UNSEEN,
+      group,
+      state: 'unowned',
+      detail: 'all its known consumers are down, so its records wait',
+      members: own.map(({ nodeId }) => nodeId).toSorted(),
+    }),
+  );
 }
 
 const UNSEEN: ConsumerGroup = {

@@ -122,7 +122,9 @@ async function doubtsAbout(context: CliContext, options: ClusterOptions, key = '
   const [name, token] = [nameIn(key), tokenFor(context, options)];
   const read = await readStatus(urlsFor(context, options), token).catch(() => null);
   if (read === null) return [];
-  if (key.startsWith('dependency/')) return doubtsAboutAddress(key, await readDependencies(read.url, token));
+  const { dependencies, jobServices } = await readDependencies(read.url, token);
+  if (key.startsWith('dependency/')) return doubtsAboutAddress(key, dependencies);
+  if (jobServices.some((service) => service.name === name)) return [];
   if (Object.values(read.status.membership).some(({ service }) => service === name)) return [];
   return [`But no service is called '${name}' now: check the name. A dependency needs its port, as in db:5432.`];
 }

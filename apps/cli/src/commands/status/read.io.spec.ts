@@ -221,3 +221,11 @@ test('services lists the dependencies with their callers', async () => {
     'Redis at a:1  failing  node    9 calls in 10 s, 9 failed, 2 ms each\n\nIt refuses.',
   );
 });
+
+test('services lists a service that has only jobs', async () => {
+  const jobServices = [
+    { name: 'backups', jobs: [{ name: 'job nightly', isMissed: false, ended: { isFailed: true } }] },
+  ];
+  const url = await visit.serve(({ path }) => [200, path === '/cluster/dependencies' ? { jobServices } : status(true)]);
+  expect((await muster('services', '--url', url)).out).toMatch(/backups +only jobs +- +job nightly failed\n$/);
+});

@@ -1,6 +1,6 @@
 /** `muster services`: whether each service is serving, degraded or down, and why. */
-import type { ClusterServices } from '@muster/contracts';
-import { type ShownService, withProblems, formatServiceReason } from '@muster/explain';
+import type { ClusterServices, JobStatus } from '@muster/contracts';
+import { formatCount, formatNames, formatServiceReason, plain, type ShownService, withProblems } from '@muster/explain';
 import { isStopped, servicesOf } from '@muster/membership';
 import { readStatus } from '../../cluster-client/cluster-client.js';
 import { readDependencies } from '../../cluster-client/dependencies-client.js';
@@ -20,25 +20,47 @@ const PROBLEMS_MS_MAX = 3000;
 export async function runServices(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
   const token = tokenFor(context, options);
   const { status, url } = await readStatus(urlsFor(context, options), token);
-  const dependencies = await readDependencies(url, token);
-  const services = servicesOf(Object.values(status.membership));
+  const { dependencies, jobServices } = await readDependencies(url, token);
+  const members = Object.values(status.membership);
+  const services = servicesOf(members);
   const answer: ClusterServices = { hasQuorum: status.hasQuorum, services };
-  if (options.json) context.terminal.print(JSON.stringify({ ...answer, dependencies }, null, 2));
+  if (options.json)
+    context.terminal.print(
+      JSON.stringify({ ...answer, dependencies, ...(jobServices.length > 0 && { jobServices }) }, null, 2),
+    );
   else {
     // Older clusters have no list of problems.
     const open = await readProblems([url], token, PROBLEMS_MS_MAX).catch(() => null);
-    print(context.terminal, status.hasQuorum, withProblems(services, open?.problems ?? []));
+    print(context.terminal, status.hasQuorum, withProblems(services, open?.problems ?? [], members), jobServices);
     printDependencies(context.terminal, dependencies);
   }
   return status.hasQuorum && services.every(({ faultyCount }) => faultyCount === 0) ? EXIT.ok : EXIT.unhealthy;
 }
 
-function print(terminal: Terminal, hasQuorum: boolean, services: readonly ShownService[]): void {
+interface JobService {
+  readonly name: string;
+  readonly jobs: readonly JobStatus[];
+}
+
+function rowOfJobs({ colours }: Terminal, { name, jobs }: JobService): string[] {
+  const bad = jobs.filter(({ isMissed, ended }) => isMissed || ended?.isFailed);
+  if (bad.length === 0)
+    return [name, 'only jobs', '-', colours.dim(`${formatCount(jobs.length, 'job')}, none failed or missed`)];
+  const faults = bad.map((job) => `${plain(job.name)} ${job.isMissed ? 'missed a run' : 'failed'}`);
+  return [name, colours.yellow('only jobs'), '-', formatNames(faults)];
+}
+
+function print(
+  terminal: Terminal,
+  hasQuorum: boolean,
+  services: readonly ShownService[],
+  jobServices: readonly JobService[],
+): void {
   const { colours } = terminal;
   const rowOf = (service: ShownService): string[] => [
     service.name,
     service.trouble !== undefined
-      ? colours[service.trouble === 'down' ? 'red' : 'yellow'](service.trouble)
+      ? colours[['down', 'failing'].includes(service.trouble) ? 'red' : 'yellow'](service.trouble)
       : isStopped(service)
         ? colours.dim(service.state)
         : paintServiceState(colours, service.state),
@@ -49,10 +71,10 @@ function print(terminal: Terminal, hasQuorum: boolean, services: readonly ShownS
   ];
   const [titles = '', ...lines] = layOutTable(
     [{ title: 'SERVICE' }, { title: 'STATE' }, { title: 'SERVING', align: 'right' }, { title: 'REASON' }],
-    services.map(rowOf),
+    [...services.map(rowOf), ...jobServices.map((service) => rowOfJobs(terminal, service))],
   );
   terminal.print(colours.dim(titles));
   for (const line of lines) terminal.print(line);
-  if (services.length === 0) terminal.print(colours.dim('no services'));
+  if (lines.length === 0) terminal.print(colours.dim('no services'));
   if (!hasQuorum) terminal.print('', 'No quorum: these states may be out of date.');
 }
