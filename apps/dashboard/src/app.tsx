@@ -4,22 +4,31 @@ import { Route, Router, Switch } from 'wouter';
 import { Frame } from './frame/frame.js';
 import { LostPage } from './frame/lost.js';
 import { onDemand } from './frame/on-demand.js';
-import { ConsumersPage } from './pages/consumers/page.js';
-import { CoordinatorsPage } from './pages/coordinators/page.js';
-import { DependencyPage } from './pages/dependency/page.js';
-import { EventsPage } from './pages/events/page.js';
-import { GroupPage } from './pages/group/page.js';
-import { HealthPage } from './pages/health/page.js';
 import { MemberPage } from './pages/member/page.js';
 import { MembersPage } from './pages/members/page.js';
 import { OverviewPage } from './pages/overview/page.js';
 import { ProblemPage } from './pages/problem/page.js';
-import { ProblemsPage } from './pages/problems/page.js';
-import { ServicePage } from './pages/service/page.js';
 import { WithStorage } from './parts/storage.js';
 import { PAGE } from './paths.js';
 
-// These pages are opened less often, and show nothing without the gateway.
+// These pages show little without the gateway, so their code may come from it later.
+const ConsumersPage = onDemand(
+  'Consumer groups',
+  async () => (await import('./pages/consumers/page.js')).ConsumersPage,
+);
+const GroupPage = onDemand('Consumer group', async () => (await import('./pages/group/page.js')).GroupPage);
+const CoordinatorsPage = onDemand(
+  'Coordinators',
+  async () => (await import('./pages/coordinators/page.js')).CoordinatorsPage,
+);
+const HealthPage = onDemand('Gateways', async () => (await import('./pages/health/page.js')).HealthPage);
+const EventsPage = onDemand('Events', async () => (await import('./pages/events/page.js')).EventsPage);
+const ProblemsPage = onDemand('Problems', async () => (await import('./pages/problems/page.js')).ProblemsPage);
+const DependencyPage = onDemand('Dependency', async () => (await import('./pages/dependency/page.js')).DependencyPage);
+const ServicePage = onDemand<{ name: string }>(
+  'Service',
+  async () => (await import('./pages/service/page.js')).ServicePage,
+);
 const TopologyPage = onDemand('Topology', async () => (await import('./pages/topology/page.js')).TopologyPage);
 const LeasesPage = onDemand('Leases', async () => (await import('./pages/leases/page.js')).LeasesPage);
 const LogsPage = onDemand('Logs', async () => (await import('./pages/logs/page.js')).LogsPage);

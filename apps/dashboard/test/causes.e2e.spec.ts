@@ -77,7 +77,7 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
       // The callers are the last part to load.
       await page.getByRole('heading', { name: 'Callers now' }).waitFor();
       const buttons = await page.getByRole('button', { name: 'Copy', exact: true }).elementHandles();
-      const answers = [TITLE, '62% of web-storefront’s', 'web-storefront, orders and billing', 'Then end the oldest.'];
+      const answers = [TITLE, '62% of web-storefront’s', 'orders: 2 members crashed', 'Then end the oldest.'];
       for (const part of [...answers.map((text) => page.getByText(text).first()), ...buttons]) {
         const box = await part.boundingBox();
         expect(box && box.y + box.height).toBeLessThanOrEqual(height);
@@ -138,8 +138,8 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
     await page.getByRole('heading', { name: '2 problems are open.' }).waitFor();
     expect(await page.getByRole('link', { name: 'resolved after 4 min' }).count()).toBe(2);
     await page.getByRole('link', { name: 'ledger is slow' }).click();
-    await page.getByRole('button', { name: 'Mute for 1 hour' }).waitFor();
-    expect([await page.getByRole('button', { name: '…' }).count(), complaints]).toEqual([0, []]);
+    await page.getByRole('button', { name: 'Mute…' }).waitFor();
+    expect([await page.getByRole('button', { name: '…' }).count(), complaints]).toEqual([1, []]);
   });
 
   test('an unknown cause says so, and only a log with records is offered', async () => {

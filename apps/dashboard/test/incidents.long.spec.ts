@@ -170,14 +170,15 @@ test('a lost zone: one message leads to the zone and its members', async () => {
 test('a problem is muted on its page, and the mute is ended there', async () => {
   const mutes = async (): Promise<ClusterProblems['mutes']> => (await ask<ClusterProblems>('/cluster/problems')).mutes;
   const { page, complaints } = await open(browser, `${cluster.gatewayUrl}/ui/problem?key=service/shop`);
-  await page.getByLabel('Reason for a mute').fill('the password is being changed');
-  await page.getByRole('button', { name: 'Mute for 1 hour' }).click();
-  await page.getByRole('status').getByText('the password is being changed').waitFor();
+  await page.getByRole('button', { name: 'Mute…' }).click();
+  await page.getByLabel('Reason', { exact: true }).fill('the password is being changed');
+  await page.keyboard.press('Enter');
+  await page.getByText('the password is being changed.').waitFor();
   await page.getByText(/Warning, open for .*, muted/).waitFor();
   expect(await mutes()).toMatchObject([{ key: 'service/shop' }]);
   expect(await seriousFindings(page)).toEqual([]);
-  await page.getByRole('button', { name: 'End the mute' }).click();
-  await page.getByRole('button', { name: 'Mute for 1 hour' }).waitFor();
+  await page.getByRole('button', { name: 'End: Muted' }).click();
+  await page.getByText('The mute was ended by').waitFor();
   expect(await mutes()).toEqual([]);
   expect(complaints).toEqual([]);
 }, 120_000);

@@ -57,6 +57,10 @@ export class Logs {
     return { items, nextCursor: last !== undefined && found.length > items.length ? keyOf(last) : null };
   }
 
+  services(): object {
+    return { services: [...new Set(this.records.map(({ service }) => service))] };
+  }
+
   tail(query: URLSearchParams, request: IncomingMessage, response: ServerResponse): void {
     const start = Number(request.headers['last-event-id'] ?? this.records.length);
     response.writeHead(200, { 'content-type': 'text/event-stream' });

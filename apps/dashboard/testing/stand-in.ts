@@ -137,6 +137,7 @@ export class StandIn {
     if (path === '/cluster/groups') return groupsAnswer(query.get('group'));
     if (path === '/cluster/leases') return leasesAnswer(this.fleet.hasQuorum, Date.now());
     if (path === '/logs') return this.logs.page(query);
+    if (path === '/logs/services') return this.logs.services();
     if (path === '/raft/status') return groupOf(this.fleet.hasQuorum);
     if (path === '/cluster/events') return pastOf(members, query);
     const [, nodeId = '', isWhy] = /^\/cluster\/members\/([^/]+)(\/why)?$/.exec(path) ?? [];

@@ -55,8 +55,14 @@ const sizes = files.map((name) => {
   return { name, bytes: gzipped.length };
 });
 
+/** A chunk and all that it imports statically. */
+const withImports = (chunk) => [
+  chunk,
+  ...output.filter(({ fileName }) => chunk.imports.includes(fileName)).flatMap(withImports),
+];
+const first = output.filter(({ isEntry }) => isEntry).flatMap(withImports);
 const onDemand = output
-  .filter((file) => file.isDynamicEntry || isOfHelp(file.fileName))
+  .filter((file) => (file.type === 'chunk' ? !first.includes(file) : isOfHelp(file.fileName)))
   .map(({ fileName }) => join(fileName));
 const total = sizes.filter(({ name }) => !onDemand.includes(name)).reduce((sum, { bytes }) => sum + bytes, 0);
 const inKb = (bytes) => `${(bytes / 1024).toFixed(1)} KB`;

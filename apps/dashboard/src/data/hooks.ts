@@ -1,9 +1,8 @@
-/** Data hooks for components. Each triggers a render only when its part of the data changes. */
+/** Hooks for the live view and the clock. Each triggers a render only when its part changes. */
 import type { Brake } from '@muster/contracts';
-import { useCallback, useEffect, useState, useSyncExternalStore } from 'react';
+import { useCallback, useSyncExternalStore } from 'react';
 import type { Link } from '../live/link.js';
 import { nowUnixMs, onTick } from './clock.js';
-import { ask, type Fault } from './requests.js';
 import { type LiveChange, type Member, store } from './store.js';
 
 const onState = (listener: () => void): (() => void) => store.listen('state', listener);
@@ -25,7 +24,9 @@ export function useMember(nodeId: string): Member | undefined {
 /** False until the first snapshot arrives. */
 export const useIsKnown = (): boolean => useSyncExternalStore(onState, () => store.view.isKnown);
 
-export const useHasQuorum = (): boolean => useSyncExternalStore(onState, () => store.view.quorum.hasQuorum);
+/** False until the first snapshot arrives, too. */
+export const useLacksQuorum = (): boolean =>
+  useSyncExternalStore(onState, () => store.view.isKnown && !store.view.quorum.hasQuorum);
 export const useClusterName = (): string => useSyncExternalStore(onState, () => store.view.cluster);
 /** True where whoever reaches a coordinator can change members. */
 export const useIsExposed = (): boolean => useSyncExternalStore(onState, () => store.view.isExposed);
@@ -38,44 +39,6 @@ export const useLiveChanges = (): readonly LiveChange[] => useSyncExternalStore(
 /** Calls `compute` each second with the time in milliseconds, and renders only if the result changes. */
 export const useEachSecond = <T extends string | number | boolean>(compute: (nowUnixMs: number) => T): T =>
   useSyncExternalStore(onTick, () => compute(nowUnixMs()));
-
-export interface Answer<T> {
-  /** The last successful result. It is kept during a refresh and after a failed one. */
-  readonly value: T | undefined;
-  readonly fault: Fault | null;
-  readonly isAsking: boolean;
-  readonly again: () => void;
-}
-
-/** Fetches a gateway path; a null path fetches nothing. With `everyMs`, polls while the page is visible. */
-export function useAnswer<T>(path: string | null, everyMs = 0): Answer<T> {
-  const [found, setFound] = useState<{ path: string | null; value?: T; fault: Fault | null }>({ path, fault: null });
-  const [turn, setTurn] = useState(0);
-  const [isAsking, setIsAsking] = useState(path !== null);
-  useEffect(() => {
-    if (path === null) return undefined;
-    const controller = new AbortController();
-    setIsAsking(true);
-    void ask<T>(path, { signal: controller.signal }).then((answer) => {
-      if (controller.signal.aborted) return;
-      setIsAsking(false);
-      setFound((before) =>
-        answer.kind === 'ok'
-          ? { path, value: answer.value, fault: null }
-          : { ...(before.path === path ? before : {}), path, fault: answer },
-      );
-    });
-    return () => controller.abort();
-  }, [path, turn]);
-  const again = useCallback(() => setTurn((before) => before + 1), []);
-  useEffect(() => {
-    // A new request would abort the one under way: an answer that takes longer than `everyMs` would never be shown.
-    if (everyMs === 0 || isAsking) return undefined;
-    const timer = setInterval(() => document.hidden || again(), everyMs);
-    return () => clearInterval(timer);
-  }, [everyMs, again, isAsking]);
-  return { value: found.path === path ? found.value : undefined, fault: found.fault, isAsking, again };
-}
 
 /** The gateway's time in milliseconds, rounded down to a whole second. */
 export const useNow = (): number => useEachSecond((unixMs) => Math.floor(unixMs / 1000) * 1000);

@@ -1,7 +1,8 @@
-/** Loads past events page by page, newest first. */
+/** The events that have happened, newest first, a page at a time. */
 import type { ClusterEvent, PastEvents } from '@muster/contracts';
-import { useCallback, useEffect, useRef, useState } from 'react';
-import { ask, type Fault } from './requests.js';
+import { type InfiniteData, useInfiniteQuery } from '@tanstack/react-query';
+import { useMemo } from 'react';
+import { queryOptionsOf, read, readingOf } from './reads.js';
 
 /** An empty or missing field matches all events. */
 export interface PastFilter {
@@ -13,8 +14,8 @@ export interface PastFilter {
 }
 
 export interface Past {
-  readonly events: readonly ClusterEvent[];
-  readonly fault: Fault | null;
+  /** Undefined until they have been read. */
+  readonly events: readonly ClusterEvent[] | undefined;
   readonly isAsking: boolean;
   /** True if older events exist. */
   readonly hasMore: boolean;
@@ -23,52 +24,31 @@ export interface Past {
   readonly more: () => void;
 }
 
-export function pathOf(filter: PastFilter, limit: number, before: number | null): string {
+function pathOf(filter: PastFilter, limit: number): string {
   const query = new URLSearchParams({ format: 'json', limit: String(limit) });
-  // The first page starts above any possible log index.
-  query.set('before', String(before ?? Number.MAX_SAFE_INTEGER));
   for (const [name, value] of Object.entries(filter)) if (value !== undefined && value !== '') query.set(name, value);
   return `/cluster/events?${query}`;
 }
 
-interface Read {
-  readonly events: readonly ClusterEvent[];
-  readonly nextBefore: number | null;
-  readonly missing: string | null;
-}
-const NOTHING: Read = { events: [], nextBefore: null, missing: null };
-
-/** Changing `turn` reloads from the newest event. `filter` must be memoised. */
+/** Changing `turn` reloads from the newest event. */
 export function usePast(filter: PastFilter, limit: number, turn: number): Past {
-  const [read, setRead] = useState(NOTHING);
-  const [fault, setFault] = useState<Fault | null>(null);
-  const [isAsking, setIsAsking] = useState(true);
-  const controller = useRef<AbortController | null>(null);
-  const get = useCallback(
-    async (before: number | null): Promise<void> => {
-      controller.current?.abort();
-      const own = new AbortController();
-      controller.current = own;
-      setIsAsking(true);
-      const answer = await ask<PastEvents>(pathOf(filter, limit, before), { signal: own.signal });
-      if (own.signal.aborted) return;
-      setIsAsking(false);
-      setFault(answer.kind === 'fault' ? answer : null);
-      if (answer.kind === 'fault') return;
-      const { events, nextBefore, missing } = answer.value;
-      setRead((known) => ({
-        events: before === null ? events : [...known.events, ...events],
-        nextBefore,
-        missing,
-      }));
-    },
-    [filter, limit],
-  );
-  useEffect(() => {
-    void get(null);
-    return () => controller.current?.abort();
-  }, [get, turn]);
-  const { nextBefore, events, missing } = read;
-  const more = useCallback(() => void (nextBefore === null ? undefined : get(nextBefore)), [get, nextBefore]);
-  return { events, fault, isAsking, hasMore: nextBefore !== null, missing: missing ?? '', more };
+  const path = pathOf(filter, limit);
+  const options = { subject: 'the events', series: path };
+  const result = useInfiniteQuery({
+    ...queryOptionsOf(`${path} ${turn}`, options),
+    // The first page starts above any possible log index.
+    initialPageParam: Number.MAX_SAFE_INTEGER,
+    queryFn: ({ pageParam, signal }) => read<PastEvents>(`${path}&before=${pageParam}`, signal, options),
+    getNextPageParam: (page) => page?.nextBefore,
+  });
+  const { value, isAsking } = readingOf<InfiniteData<PastEvents | null>>(result);
+  const events = useMemo(() => value?.pages.flatMap((page) => page?.events ?? []), [value]);
+  const { nextBefore = null, missing } = value?.pages.at(-1) ?? {};
+  return {
+    events,
+    isAsking,
+    hasMore: nextBefore !== null,
+    missing: missing ?? '',
+    more: () => void result.fetchNextPage(),
+  };
 }

@@ -1,11 +1,10 @@
-/** The problems of the cluster. */
-import type { ClusterProblems, Problem } from '@muster/contracts';
-import { type Answer, useAnswer } from './hooks.js';
-
-const EVERY_MS = 2000;
-
-/** Each call polls, so a page calls it once and passes the answer down. */
-export const useProblems = (): Answer<ClusterProblems> => useAnswer<ClusterProblems>('/cluster/problems', EVERY_MS);
+/** How a problem ranks and looks. Pure. */
+import type { Mute, Problem } from '@muster/contracts';
+import { hasKey } from '@muster/explain';
 
 export const shapeOf = ({ severity }: Pick<Problem, 'severity'>): 'down' | 'degraded' =>
   severity === 'critical' ? 'down' : 'degraded';
+
+/** Somebody has acknowledged, silenced or muted it, so it comes after those that still need attention. */
+export const isHandled = (problem: Problem, mutes: readonly Mute[]): boolean =>
+  (problem.silenced ?? problem.acknowledged) !== undefined || mutes.some(({ key }) => hasKey(problem, key));

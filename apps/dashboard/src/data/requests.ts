@@ -20,20 +20,20 @@ const ANSWER_MS_MAX = 30_000;
 /** Pauses before retrying a read that was refused under overload. None is shorter than the gateway's `Retry-After`. */
 const OVERLOADED_PAUSES_MS = [1000, 2000];
 
-export async function ask<T>(path: string, init: Init = {}): Promise<Answer<T>> {
-  let answer = await askOnce<T>(path, init);
+export async function ask<T>(path: string, init: Init = {}, timeoutMs = ANSWER_MS_MAX): Promise<Answer<T>> {
+  let answer = await askOnce<T>(path, init, timeoutMs);
   for (const pauseMs of OVERLOADED_PAUSES_MS) {
     if (answer.kind === 'ok' || answer.code !== 'OVERLOADED') break;
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
     if (init.signal?.aborted === true) break;
-    answer = await askOnce<T>(path, init);
+    answer = await askOnce<T>(path, init, timeoutMs);
   }
   return answer;
 }
 
-async function askOnce<T>(path: string, init: Init): Promise<Answer<T>> {
+async function askOnce<T>(path: string, init: Init, timeoutMs: number): Promise<Answer<T>> {
   const limit = new AbortController();
-  const timer = setTimeout(() => limit.abort(), ANSWER_MS_MAX);
+  const timer = setTimeout(() => limit.abort(), timeoutMs);
   init.signal?.addEventListener('abort', () => limit.abort());
   try {
     const response = await fetch(atGateway(path), {

@@ -1,5 +1,4 @@
 /** The current user's session and role. */
-import type { MuteResult, OperatorAction, OperatorResult, SilenceRequest, SilenceResult } from '@muster/contracts';
 import { useSyncExternalStore } from 'react';
 import { ask, type Answer, post } from './requests.js';
 import { store } from './store.js';
@@ -13,59 +12,68 @@ export interface Session {
   readonly expiresAtUnixMs: number | null;
 }
 
-/** Undefined: not known yet. Null: nobody is signed in. */
-let session: Session | null | undefined;
-/** The session ended without a sign-out in this tab. */
-let hasEnded = false;
+export interface Visit {
+  /** Undefined: not known yet. Null: nobody is signed in. */
+  readonly session: Session | null | undefined;
+  /** Grows whenever the user changes. Nothing that was shown to the last user may stay. */
+  readonly number: number;
+  /** The session ended without a sign-out in this tab. */
+  readonly hasEnded: boolean;
+  /** Why a sign-out is not confirmed yet; empty during its first attempt. Null if none is under way. */
+  readonly signingOut: string | null;
+}
+
+const RETRY_MS = 2000;
+
+let visit: Visit = { session: undefined, number: 0, hasEnded: false, signingOut: null };
 const listeners = new Set<() => void>();
 
-function set(found: Session | null, isUnexpected = false): void {
-  hasEnded = isUnexpected;
-  session = found;
+function update(change: Partial<Visit>): void {
+  const before = visit;
+  const after = { ...before, ...change };
+  const isOtherUser = before.session !== undefined && before.session?.user !== after.session?.user;
+  visit = { ...after, number: before.number + Number(isOtherUser) };
   for (const listener of listeners) listener();
 }
 
-async function learnSession(): Promise<void> {
+export async function learnSession(): Promise<void> {
+  const { number } = visit;
   const answer = await ask<Session>('/api/session');
-  if (answer.kind === 'ok') set(answer.value);
-  else if (answer.statusCode === 401) set(null, hasEnded || Boolean(session));
+  // A sign-in or sign-out has overtaken the question.
+  if (visit.number !== number) return;
+  const { session, hasEnded, signingOut } = visit;
+  if (answer.kind === 'ok') update({ session: answer.value, hasEnded: false });
+  else if (answer.statusCode === 401)
+    update({ session: null, hasEnded: signingOut === null && (hasEnded || Boolean(session)) });
   // Any other fault, such as a session store that is away, signs nobody out.
-  else if (session === undefined && answer.statusCode !== 0) set(null);
+  else if (session === undefined) setTimeout(() => void learnSession(), RETRY_MS);
 }
 
 export async function signIn(name: string, password: string): Promise<Answer<Session>> {
   const answer = await post<Session>('/login', { name, password });
   if (answer.kind === 'ok') {
-    set(answer.value);
+    update({ session: answer.value, hasEnded: false });
     store.again();
   }
   return answer;
 }
 
-export async function signOut(): Promise<Answer<null>> {
-  const answer = await post<null>('/logout', {}, session?.csrfToken);
-  if (answer.kind === 'ok') {
-    set(null);
-    await learnSession();
-    store.again();
+/** Only the gateway can end a session, so this keeps trying until it has. The page shows no data meanwhile. */
+export async function signOut(): Promise<void> {
+  update({ signingOut: '' });
+  for (;;) {
+    const answer = await postAsUser<null>('/logout', {});
+    if (answer.kind === 'ok') break;
+    update({ signingOut: answer.message });
+    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }
-  return answer;
+  store.again();
+  update({ session: null, hasEnded: false, signingOut: null });
+  await learnSession();
 }
 
-/** Sends an operator action as the signed-in user. */
-export const sendAction = (nodeId: string, action: OperatorAction, reason: string): Promise<Answer<OperatorResult>> =>
-  give(`/cluster/members/${encodeURIComponent(nodeId)}/${action}`, { reason });
-
-/** `forMs` 0 ends the mute. */
-export const mute = (key: string, forMs: number, reason: string): Promise<Answer<MuteResult>> =>
-  give('/cluster/problems/mute', { key, forMs, reason });
-
-export const silence = (request: SilenceRequest): Promise<Answer<SilenceResult>> =>
-  give('/cluster/problems/silence', request);
-export const unsilence = (id: string): Promise<Answer<SilenceResult>> => give('/cluster/problems/unsilence', { id });
-
-async function give<T>(path: string, body: object): Promise<Answer<T>> {
-  const answer = await post<T>(path, body, session?.csrfToken);
+export async function postAsUser<T>(path: string, body: object): Promise<Answer<T>> {
+  const answer = await post<T>(path, body, visit.session?.csrfToken);
   if (answer.kind === 'fault' && (answer.statusCode === 401 || answer.statusCode === 403)) await learnSession();
   return answer;
 }
@@ -82,12 +90,12 @@ export function followSession(): void {
 }
 
 /** Goes on without a sign-in, after a session has ended. */
-export const staySignedOut = (): void => set(null);
+export const staySignedOut = (): void => update({ hasEnded: false });
 
 function subscribe(listener: () => void): () => void {
   listeners.add(listener);
   return () => listeners.delete(listener);
 }
 
-export const useSession = (): Session | null | undefined => useSyncExternalStore(subscribe, () => session);
-export const useHasSessionEnded = (): boolean => useSyncExternalStore(subscribe, () => hasEnded);
+export const useVisit = (): Visit => useSyncExternalStore(subscribe, () => visit);
+export const useSession = (): Visit['session'] => useVisit().session;

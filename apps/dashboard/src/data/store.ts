@@ -47,8 +47,9 @@ class ClusterStore {
     };
   }
 
-  /** Reopens the stream after a sign-in or sign-out. */
+  /** Forgets everything and reopens the stream, after a sign-in or sign-out. */
   again(): void {
+    this.forget();
     this.askAgain?.();
   }
 
@@ -58,6 +59,7 @@ class ClusterStore {
   }
 
   private take(received: ToTab): void {
+    if (received.kind === 'forget') return this.forget();
     if (received.kind === 'link') {
       this.link = received.link;
       this.note('link');
@@ -77,9 +79,9 @@ class ClusterStore {
   /** Clears the data, so that the next user cannot see it. */
   private forget(): void {
     this.view = new View();
-    this.changes = [];
-    this.note('state');
-    this.note('scores');
+    this.changes = this.members = this.scored = [];
+    // The listeners of `link` find out who is signed in now.
+    for (const topic of ['state', 'scores', 'link']) this.note(topic);
   }
 
   private namesListenedTo(): string[] {

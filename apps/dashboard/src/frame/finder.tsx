@@ -12,15 +12,11 @@ export function Finder(): ReactNode {
   const [location, go] = useLocation();
   const [search, setSearch] = useSearchParams();
   const isList = location === '/' || location === '/members';
+  const query = isList ? (search.get('q') ?? '') : '';
+  // The field follows the address, which links, Esc and "Show all" change too.
   useEffect(() => {
-    const focus = (event: KeyboardEvent): void => {
-      if (event.key !== '/' || event.ctrlKey || event.metaKey || isTyping(event.target)) return;
-      event.preventDefault();
-      field.current?.focus();
-    };
-    addEventListener('keydown', focus);
-    return () => removeEventListener('keydown', focus);
-  }, []);
+    if (field.current !== null && field.current.value.trim() !== query) field.current.value = query;
+  }, [location, query]);
   const find = (text: string): void => setSearch((before) => withParam(before, 'q', text), { replace: true });
   return (
     <form
@@ -35,17 +31,13 @@ export function Finder(): ReactNode {
     >
       <input
         ref={field}
-        key={isList ? 'list' : 'other'}
+        id="finder"
         className={styles.finder}
         type="search"
         aria-label="Find a member or service"
         placeholder={useMedia(NARROW) ? 'Find' : 'Member or service  /'}
-        defaultValue={isList ? (search.get('q') ?? '') : ''}
         onChange={isList ? ({ target }) => find(target.value.trim()) : undefined}
       />
     </form>
   );
 }
-
-export const isTyping = (target: EventTarget | null): boolean =>
-  target instanceof HTMLElement && target.matches('input, select, textarea, [contenteditable]');

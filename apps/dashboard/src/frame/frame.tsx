@@ -2,18 +2,20 @@
 import type { ClusterLeases, ConsumerGroups } from '@muster/contracts';
 import type { ReactNode } from 'react';
 import { Link, useLocation } from 'wouter';
-import { useAnswer, useClusterName, useHasQuorum, useIsKnown } from '../data/hooks.js';
+import { useClusterName, useIsKnown, useLacksQuorum, useLink } from '../data/hooks.js';
+import { Reads, useRead } from '../data/reads.js';
+import { useVisit } from '../data/session.js';
 import { useHasStorage } from '../parts/storage.js';
 import { Finder } from './finder.js';
 import styles from './frame.module.css';
 import { Keys } from './keys.js';
 import { LiveBadge } from './live-badge.js';
-import { SignInOver } from './sign-in.js';
+import { SignedOut, SigningOut, SignInOver } from './sign-in.js';
 import { tabOf, TABS } from './tabs.js';
 import { switchTheme } from './theme.js';
 import { Who } from './who.js';
 
-const USE_EVERY_MS = 30_000;
+const USE = { subject: null, everyMs: 30_000 };
 
 /** Each coordinator reads the heartbeats in a group of its own. */
 const isOfCoordinator = ({ group, members }: ConsumerGroups['groups'][number]): boolean =>
@@ -21,9 +23,9 @@ const isOfCoordinator = ({ group, members }: ConsumerGroups['groups'][number]): 
 
 /** The paths of features that this cluster does not use. Their addresses and keys still work. */
 function useUnusedTabs(): string[] {
-  const mayAsk = [useIsKnown(), useHasQuorum()].every(Boolean);
-  const groups = useAnswer<ConsumerGroups>(mayAsk ? '/cluster/groups' : null, USE_EVERY_MS).value;
-  const leases = useAnswer<ClusterLeases>(mayAsk ? '/cluster/leases?limit=1' : null, USE_EVERY_MS).value;
+  const mayAsk = [useIsKnown(), !useLacksQuorum()].every(Boolean);
+  const groups = useRead<ConsumerGroups>(mayAsk ? '/cluster/groups' : null, USE).value;
+  const leases = useRead<ClusterLeases>(mayAsk ? '/cluster/leases?limit=1' : null, USE).value;
   return [
     ...(useHasStorage() ? [] : ['/logs', '/history']),
     ...(groups?.groups.every(isOfCoordinator) && groups.kafkas.length === 0 ? ['/groups'] : []),
@@ -31,7 +33,24 @@ function useUnusedTabs(): string[] {
   ];
 }
 
+/** A change of user mounts everything anew, so that nothing that was read or typed stays, and all is read again. */
 export function Frame({ children }: { readonly children: ReactNode }): ReactNode {
+  const { number, signingOut } = useVisit();
+  const isClosed = useLink().state === 'signed-out';
+  if (signingOut !== null) return <SigningOut hindrance={signingOut} />;
+  return (
+    <>
+      <Reads key={`${number} ${isClosed}`}>
+        <Header />
+        {isClosed ? <SignedOut /> : children}
+      </Reads>
+      <SignInOver />
+      <Keys />
+    </>
+  );
+}
+
+function Header(): ReactNode {
   const [location] = useLocation();
   const here = tabOf(location);
   const unused = useUnusedTabs();
@@ -76,9 +95,6 @@ export function Frame({ children }: { readonly children: ReactNode }): ReactNode
           <Who />
         </div>
       </header>
-      {children}
-      <SignInOver />
-      <Keys />
     </>
   );
 }

@@ -3,7 +3,6 @@ import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { useLocation } from 'wouter';
 import { Button } from '../parts/button.js';
 import { PAGE } from '../paths.js';
-import { isTyping } from './finder.js';
 import styles from './keys.module.css';
 import { TABS } from './tabs.js';
 
@@ -18,6 +17,9 @@ const LIST: readonly (readonly [string, string])[] = [
 /** Maximum time between `g` and the second key. Milliseconds. */
 const PAIR_MS = 1500;
 const KEY = 'muster-keys';
+
+const isTyping = (target: EventTarget | null): boolean =>
+  target instanceof HTMLElement && target.matches('input, select, textarea, [contenteditable]');
 
 const areOff = (): boolean => {
   try {
@@ -42,6 +44,7 @@ export function Keys(): ReactNode {
       // Only lists have filters: elsewhere the query names the subject of the page.
       const here = location.pathname.slice(PAGE.length) || '/';
       if (page !== undefined) go(page);
+      else if (event.key === '/') find(event);
       else if (event.key === 'j') step(1);
       else if (event.key === 'k') step(-1);
       else if (event.key === 'Escape' && location.search !== '' && TABS.some(({ path }) => path === here)) go(here);
@@ -50,6 +53,11 @@ export function Keys(): ReactNode {
     return () => removeEventListener('keydown', press);
   }, [go]);
   return isListed ? <KeyList onClose={() => setIsListed(false)} /> : null;
+}
+
+function find(event: KeyboardEvent): void {
+  event.preventDefault();
+  document.getElementById('finder')?.focus();
 }
 
 /** Moves the focus to the next or previous row link. */

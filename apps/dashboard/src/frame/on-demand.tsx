@@ -3,7 +3,10 @@ import { type ComponentType, lazy, type ReactNode, Suspense } from 'react';
 import { Button } from '../parts/button.js';
 import { Page } from '../parts/page.js';
 
-export function onDemand(title: string, load: () => Promise<ComponentType>): () => ReactNode {
+export function onDemand<Props extends object>(
+  title: string,
+  load: () => Promise<ComponentType<Props>>,
+): (props: Props) => ReactNode {
   const Missing = (): ReactNode => (
     <Page
       title={title}
@@ -12,10 +15,10 @@ export function onDemand(title: string, load: () => Promise<ComponentType>): () 
       below={<Button onClick={() => location.reload()}>Reload</Button>}
     />
   );
-  const Loaded = lazy(async () => ({ default: await load().catch(() => Missing) }));
-  return () => (
+  const Loaded = lazy<ComponentType<Props>>(async () => ({ default: await load().catch(() => Missing) }));
+  return (props) => (
     <Suspense fallback={<Page title={title} headline={title} />}>
-      <Loaded />
+      <Loaded {...props} />
     </Suspense>
   );
 }

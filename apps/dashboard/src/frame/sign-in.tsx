@@ -1,16 +1,38 @@
 /** A sign-in dialog, shown when reading requires it or the session has ended. The page behind it stays put. */
-import { asSentence } from '@muster/explain';
+import { asSentence, withStop } from '@muster/explain';
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import { useLink } from '../data/hooks.js';
-import { signIn, staySignedOut, useHasSessionEnded } from '../data/session.js';
+import { signIn, staySignedOut, useVisit } from '../data/session.js';
 import { Button, Field } from '../parts/button.js';
 import { signInLink } from '../paths.js';
 import styles from './sign-in.module.css';
 
 export function SignInOver(): ReactNode {
   const isRequired = useLink().state === 'signed-out';
-  const hasEnded = useHasSessionEnded();
+  const { hasEnded } = useVisit();
   return isRequired || hasEnded ? <SignIn isRequired={isRequired} hasEnded={hasEnded} /> : null;
+}
+
+/** What is behind the dialog where reading requires a sign-in. */
+export function SignedOut(): ReactNode {
+  useEffect(() => void (document.title = 'Sign in · Muster'), []);
+  return <main id="main" />;
+}
+
+/** `hindrance`: why the gateway has not confirmed the sign-out; empty during the first attempt. */
+export function SigningOut({ hindrance }: { readonly hindrance: string }): ReactNode {
+  useEffect(() => void (document.title = 'Signing out · Muster'), []);
+  return (
+    <main className={styles.leaving}>
+      <h1>{hindrance === '' ? 'Signing out…' : 'You are not signed out yet.'}</h1>
+      {hindrance !== '' && (
+        <p role="alert">
+          The session could not be ended: {withStop(hindrance)} Keep this tab open: it tries until that succeeds. Or
+          delete this site’s cookies.
+        </p>
+      )}
+    </main>
+  );
 }
 
 function SignIn({ isRequired, hasEnded }: { readonly isRequired: boolean; readonly hasEnded: boolean }): ReactNode {

@@ -18,14 +18,23 @@ export function Who(): ReactNode {
   // Nobody signed in: on the machine itself everybody is an operator.
   if (session.csrfToken === '') return null;
   return (
-    <span className={styles.anchor}>
+    <span
+      className={styles.anchor}
+      onKeyDown={(event) => {
+        if (event.key !== 'Escape' || !isOpen) return;
+        // Esc would also clear the page's filter.
+        event.stopPropagation();
+        setIsOpen(false);
+        event.currentTarget.querySelector('button')?.focus();
+      }}
+    >
       <button type="button" className={styles.who} aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
         {session.user}
       </button>
       {isOpen ? (
         <span className={styles.menu}>
           <span>{session.role === 'operator' ? 'Operator' : 'Viewer: read-only'}</span>
-          <Button onClick={() => void signOut().then(() => setIsOpen(false))}>Sign out</Button>
+          <Button onClick={() => void signOut()}>Sign out</Button>
         </span>
       ) : null}
     </span>

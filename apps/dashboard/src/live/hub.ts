@@ -44,7 +44,10 @@ export class Hub {
     this.link = { state: 'opening' };
   }
 
+  /** Forgets what the last user was sent, and reconnects. */
   again(): void {
+    this.view = new View();
+    this.broadcast({ kind: 'forget' });
     this.stream.again();
   }
 

@@ -11,7 +11,9 @@ export type Link =
 /** What goes from the shared worker to each tab. */
 export type ToTab =
   | { readonly kind: 'message'; readonly message: import('./brief-message.js').BriefMessage; readonly quietMs: number }
-  | { readonly kind: 'link'; readonly link: Link };
+  | { readonly kind: 'link'; readonly link: Link }
+  /** The user has changed. */
+  | { readonly kind: 'forget' };
 
 /** What a tab sends to the shared worker. */
 export type ToWorker = 'hello' | 'again' | 'bye';

@@ -11,9 +11,11 @@ export interface ChoiceProps {
   /** Label of the empty choice, such as `All zones`. */
   readonly all: string;
   readonly values: readonly string[];
+  /** The query that a choice is added to. Default: that of the address. */
+  readonly base?: () => URLSearchParams;
 }
 
-export function Choice({ name, all, values }: ChoiceProps): ReactNode {
+export function Choice({ name, all, values, base }: ChoiceProps): ReactNode {
   const [params, setParams] = useSearchParams();
   const value = params.get(name) ?? '';
   // The URL may name several values, or one that no longer exists.
@@ -23,7 +25,9 @@ export function Choice({ name, all, values }: ChoiceProps): ReactNode {
       className={styles.choice}
       aria-label={all}
       value={value}
-      onChange={({ target }) => setParams((before) => withParam(before, name, target.value), { replace: true })}
+      onChange={({ target }) =>
+        setParams((before) => withParam(base?.() ?? before, name, target.value), { replace: true })
+      }
     >
       <option value="">{all}</option>
       {options.map((option) => (

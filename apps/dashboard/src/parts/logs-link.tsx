@@ -1,29 +1,15 @@
 /** Links to log records, offered only where there are some: agents send none. */
 import { isServing } from '@muster/explain';
 import { findOwnService } from '@muster/membership';
-import { type ComponentProps, type ReactNode, useEffect, useState } from 'react';
+import type { ComponentProps, ReactNode } from 'react';
 import { Link } from 'wouter';
 import { nowUnixMs } from '../data/clock.js';
 import { useEachSecond } from '../data/hooks.js';
 import { logsLink, type LogsPlace } from '../data/links.js';
-import { ask } from '../data/requests.js';
+import { useRead } from '../data/reads.js';
 import { store } from '../data/store.js';
 
 const HOUR_MS = 3_600_000;
-const KEPT_MS = 30_000;
-const answers = new Map<string, Promise<boolean>>();
-
-function hasRecords(path: string): Promise<boolean> {
-  const known = answers.get(path);
-  if (known !== undefined) return known;
-  // A user without permission still gets the link: the logs page explains the refusal.
-  const reply = ask<{ items: unknown[] }>(path).then((answer) =>
-    answer.kind === 'ok' ? answer.value.items.length > 0 : [401, 403].includes(answer.statusCode),
-  );
-  answers.set(path, reply);
-  setTimeout(() => answers.delete(path), KEPT_MS);
-  return reply;
-}
 
 /** Bounded in time, so that a name without records costs no search of everything. Whole hours let links share a request. */
 function pathOf({ nodeId, service, aroundUnixMs }: LogsPlace): string {
@@ -39,16 +25,10 @@ export function useHasLogs(place: LogsPlace | null): boolean {
   const hasConsumer = useEachSecond(() =>
     store.members.some((one) => findOwnService(one) === 'consumer' && isServing(one)),
   );
-  const path = place !== null && hasConsumer ? pathOf(place) : '';
-  const [found, setFound] = useState<string | null>(null);
-  useEffect(() => {
-    let isCurrent = true;
-    if (path !== '') void hasRecords(path).then((has) => isCurrent && has && setFound(path));
-    return () => {
-      isCurrent = false;
-    };
-  }, [path]);
-  return found === path;
+  const path = place !== null && hasConsumer ? pathOf(place) : null;
+  // A user without permission still gets the link: the logs page explains the refusal.
+  const { value, isAbsent } = useRead<{ items: unknown[] }>(path, { subject: null, absentAt: [401, 403] });
+  return isAbsent || Boolean(value?.items.length);
 }
 
 interface LogsLinkProps extends Pick<ComponentProps<'a'>, 'aria-label' | 'children'> {

@@ -1,5 +1,6 @@
 /** The layout of every page: a headline, an explanation, then the content. */
 import { type ReactNode, useEffect } from 'react';
+import { Notices } from './notices.js';
 import styles from './page.module.css';
 
 export interface PageProps {
@@ -29,6 +30,7 @@ export function Page({ title, headline, rest = '', lead, below, actions, picture
   }, [title]);
   return (
     <main className={styles.page} id="main" tabIndex={-1}>
+      <Notices />
       <header className={styles.top}>
         <div className={styles.says}>
           <h1 className={styles.headline}>

@@ -1,4 +1,4 @@
-/** Lists of problems: open ones, worst first, and closed ones. */
+/** Lists of problems: open ones, those that need attention first, and closed ones. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
 import { affectedSentence, concerns, formatCount, formatEnd, hasKey, impactSentence } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
@@ -8,13 +8,13 @@ import { describeFigureAge } from '../data/figure-age.js';
 import { useEachSecond, useMembers } from '../data/hooks.js';
 import { problemLink } from '../data/links.js';
 import { isAbout } from '../data/about.js';
-import { shapeOf } from '../data/problems.js';
+import { isHandled, shapeOf } from '../data/problems.js';
 import { Button } from './button.js';
 import { Section } from './page.js';
 import styles from './problems.module.css';
 import { Shape } from './shape.js';
 import { noteOf } from './silences/texts.js';
-import { Ago, formatDayAndClock, formatDayAndMinute, formatMinute } from './time.js';
+import { Ago, formatDayAndClock, formatDayAndMinute, formatMoment } from './time.js';
 
 const ROWS_MAX = 6;
 const CLOSED_ROWS_MAX = 3;
@@ -47,7 +47,9 @@ export function ProblemList({
   const { problems, omittedCount, mutes, receivers } = of;
   const failing = (receivers ?? []).filter(({ fault }) => fault !== '');
   if (problems.length + failing.length === 0) return null;
-  const shown = isWhole ? problems : problems.slice(0, ROWS_MAX);
+  const shown = problems
+    .toSorted((a, b) => Number(isHandled(a, mutes)) - Number(isHandled(b, mutes)))
+    .slice(0, isWhole ? undefined : ROWS_MAX);
   return (
     <Section title={title}>
       <ul className={styles.rows}>
@@ -116,8 +118,8 @@ function BeganAs({ problem }: { readonly problem: Problem }): ReactNode {
   return (
     change && (
       <span className={`${styles.reason} ${styles.quiet}`}>
-        It started at {formatMinute(problem.openedAtUnixMs)} as “{change.firstTitle}”, and changed at{' '}
-        {formatMinute(change.atUnixMs)}.
+        It started at {formatMoment(problem.openedAtUnixMs)} as “{change.firstTitle}”, and changed at{' '}
+        {formatMoment(change.atUnixMs)}.
       </span>
     )
   );

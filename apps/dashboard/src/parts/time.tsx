@@ -1,6 +1,7 @@
 /** Ages and times of day. */
 import type { ReactNode } from 'react';
 import { formatDuration } from '@muster/explain';
+import { nowUnixMs } from '../data/clock.js';
 import { useEachSecond } from '../data/hooks.js';
 
 const CLOCK = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit', second: '2-digit' });
@@ -18,6 +19,10 @@ export const formatDayAndClock = (unixMs: number): string => `${DAY.format(unixM
 /** `1 Mar, 02:30 (Europe/Berlin)`, for times that somebody has set, who may be in another zone than the reader. */
 export const formatZonedMinute = (unixMs: number): string =>
   `${formatDayAndMinute(unixMs)} (${MINUTES.resolvedOptions().timeZone})`;
+export const isToday = (unixMs: number): boolean =>
+  new Date(unixMs).toDateString() === new Date(nowUnixMs()).toDateString();
+/** The time of day, with the date unless it is today. */
+export const formatMoment = (unixMs: number): string => (isToday(unixMs) ? formatClock : formatDayAndClock)(unixMs);
 export const formatDate = (unixMs: number): string => DATE.format(unixMs);
 export const formatFull = (unixMs: number): string => FULL.format(unixMs);
 
@@ -33,7 +38,7 @@ export function Ago({
   readonly unixMs: number;
   readonly className?: string | undefined;
 }): ReactNode {
-  const text = useEachSecond((nowUnixMs) => formatAge(nowUnixMs - unixMs));
+  const text = useEachSecond((now) => formatAge(now - unixMs));
   return (
     <time className={className} dateTime={new Date(unixMs).toISOString()} title={FULL.format(unixMs)}>
       {text}
@@ -49,10 +54,10 @@ export function Moment({
   readonly unixMs: number;
   readonly className?: string | undefined;
 }): ReactNode {
-  const isToday = useEachSecond((nowUnixMs) => new Date(nowUnixMs).toDateString() === new Date(unixMs).toDateString());
+  const text = useEachSecond(() => (isToday(unixMs) ? formatClock : formatDayAndMinute)(unixMs));
   return (
     <time className={className} dateTime={new Date(unixMs).toISOString()} title={FULL.format(unixMs)}>
-      {isToday ? formatClock(unixMs) : formatDayAndMinute(unixMs)}
+      {text}
     </time>
   );
 }

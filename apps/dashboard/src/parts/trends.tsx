@@ -1,44 +1,36 @@
 /** The last hour of a member, a service or a consumer group. */
 import type { Trends } from '@muster/contracts';
 import { type ReactNode, useState } from 'react';
-import { type Answer, useAnswer } from '../data/hooks.js';
-import { FaultLine } from './fault.js';
+import { useRead } from '../data/reads.js';
 import { Section } from './page.js';
 import { formatClock } from './time.js';
 import { TrendPlot } from './trend-plot.js';
 import { firstStepOf, marksOf, type Plot, plotsOf } from './trend-plots.js';
 import styles from './trends.module.css';
 
-const EVERY_MS = 5000;
 const HOUR_STEPS = 360;
 const LOW_SCORE = 70;
 const CLOSE_STEPS = 60;
 
-export const useTrends = (query: Readonly<Record<string, string>>): Answer<Trends> =>
-  useAnswer<Trends>(`/cluster/trends?${new URLSearchParams(query)}`, EVERY_MS);
+export const useTrends = (query: Readonly<Record<string, string>>): Trends | undefined =>
+  useRead<Trends>(`/cluster/trends?${new URLSearchParams(query)}`, { subject: 'the trends', everyMs: 5000 }).value;
 
 /** `isBrief`: beside the agents' own figures, only the lag and a score that has dropped add anything. */
 export function ServiceTrends({ name, isBrief }: { readonly name: string; readonly isBrief: boolean }): ReactNode {
-  const answer = useTrends({ service: name });
+  const trends = useTrends({ service: name });
   const isNews = ({ kind, values }: Plot): boolean =>
     kind === 'lag' || (kind === 'score' && values.some((score) => (score ?? 100) < LOW_SCORE));
-  const plots = answer.value && plotsOf(answer.value, 'service').filter((one) => !isBrief || isNews(one));
-  return isBrief && !plots?.length ? null : <TrendSection answer={answer} plots={plots} />;
+  const plots = trends && plotsOf(trends, 'service').filter((one) => !isBrief || isNews(one));
+  return isBrief && !plots?.length ? null : <TrendSection trends={trends} plots={plots} />;
 }
 
 export function GroupTrends({ group, kafka }: { readonly group: string; readonly kafka: string | null }): ReactNode {
-  const answer = useTrends(kafka === null ? { group } : { group, kafka });
-  return (
-    <TrendSection
-      answer={answer}
-      plots={answer.value && plotsOf(answer.value, 'group')}
-      empty="No lag has been recorded."
-    />
-  );
+  const trends = useTrends(kafka === null ? { group } : { group, kafka });
+  return <TrendSection trends={trends} plots={trends && plotsOf(trends, 'group')} empty="No lag has been recorded." />;
 }
 
 export interface TrendSectionProps {
-  readonly answer: Answer<Trends>;
+  readonly trends: Trends | undefined;
   /** Undefined until the first answer. */
   readonly plots: readonly Plot[] | undefined;
   readonly title?: string;
@@ -48,14 +40,12 @@ export interface TrendSectionProps {
 }
 
 export function TrendSection(props: TrendSectionProps): ReactNode {
-  const { answer, plots = [], title = 'Trends', isLead = false } = props;
+  const { trends, plots = [], title = 'Trends', isLead = false } = props;
   const { empty = 'This gateway has no data from the last hour.' } = props;
   // A time and not a step, because the steps move on with each answer.
   const [cursorUnixMs, setCursorUnixMs] = useState<number | null>(null);
   const [isClose, setIsClose] = useState(false);
-  const { value: trends, fault } = answer;
-  const faultLine = <FaultLine fault={fault} what="The trends could not be read" />;
-  if (trends === undefined) return fault === null ? null : <Section title={title}>{faultLine}</Section>;
+  if (trends === undefined) return null;
   const { steps, stepMs, fromUnixMs, isOverLimit } = trends;
   const marks = marksOf(trends);
   const earliest = firstStepOf(plots, marks, steps);
@@ -73,7 +63,6 @@ export function TrendSection(props: TrendSectionProps): ReactNode {
   );
   return (
     <Section title={title} more={canZoom ? zoom : null}>
-      {faultLine}
       <div className={styles.plots}>
         {plots.map((plot, at) => (
           <TrendPlot

@@ -3,21 +3,19 @@ import type { ConsumerGroup, ConsumerGroups } from '@muster/contracts';
 import { reasonsOf, formatNumber, rewordStored } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
-import { useAnswer } from '../../data/hooks.js';
 import { groupLink, memberLink } from '../../data/links.js';
-import { FaultLine } from '../../parts/fault.js';
+import { useRead } from '../../data/reads.js';
 import { Page } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { LagCells, LagHeads } from './lag.js';
 import styles from './page.module.css';
 import { headlineOf, leadOf, GROUP_STATUSES } from './texts.js';
 
-const EVERY_MS = 3000;
 const ROWS_MAX = 200;
 const MEMBERS_MAX = 4;
 
 export function ConsumersPage(): ReactNode {
-  const { value, fault } = useAnswer<ConsumerGroups>('/cluster/groups', EVERY_MS);
+  const { value } = useRead<ConsumerGroups>('/cluster/groups', { subject: 'the consumer groups', everyMs: 3000 });
   const { groups = [], kafkas = [] } = value ?? {};
   return (
     <Page
@@ -25,7 +23,6 @@ export function ConsumersPage(): ReactNode {
       headline={value === undefined ? 'Consumer groups' : headlineOf(value)}
       lead={value && leadOf(value)}
     >
-      <FaultLine fault={fault} what="The consumer groups could not be read" />
       {groups.length === 0 ? null : (
         <table className={styles.groups}>
           <thead>

@@ -2,21 +2,17 @@
 import type { CoordinatorsView } from '@muster/contracts';
 import { formatNumber, formatShort } from '@muster/explain';
 import type { ReactNode } from 'react';
-import { useAnswer } from '../../data/hooks.js';
-import { FaultLine } from '../../parts/fault.js';
+import { useCoordinators } from '../../data/sources.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import styles from './page.module.css';
 import { answerOf, coordinatorStatusOf } from './texts.js';
 
-const EVERY_MS = 2000;
-
 export function CoordinatorsPage(): ReactNode {
-  const { value, fault } = useAnswer<CoordinatorsView>('/cluster/coordinators', EVERY_MS);
+  const value = useCoordinators();
   const says = value === undefined ? { headline: 'Coordinators' } : answerOf(value);
   return (
     <Page title="Coordinators" {...says}>
-      <FaultLine fault={fault} what="The coordinators could not be reached" />
       {value === undefined || value.coordinators.length === 0 ? null : (
         <Columns aside={<HowTheyDecide term={value.term} />}>
           <Group coordinators={value.coordinators} />

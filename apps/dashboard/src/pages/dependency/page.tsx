@@ -2,20 +2,21 @@
 import { hasKey } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { useSearchParams } from 'wouter';
-import { useProblems } from '../../data/problems.js';
+import { useProblems } from '../../data/sources.js';
 import { Columns, Page } from '../../parts/page.js';
 import { PerformanceNotes, PerformanceSections, usePerformance } from '../../parts/performance/performance.js';
 import { ClosedProblems, ProblemList } from '../../parts/problems.js';
 import { Callers } from '../service/observed.js';
 
 export function DependencyPage(): ReactNode {
-  const address = useSearchParams()[0].get('address') ?? '';
+  // Keys name this machine `localhost`, however its callers spell it.
+  const address = (useSearchParams()[0].get('address') ?? '').replace(/^(127\.0\.0\.1|\[::1\]):/, 'localhost:');
   const key = `dependency/${address}`;
-  const [answer, all] = [usePerformance(key), useProblems().value];
+  const [performance, all] = [usePerformance(key), useProblems()];
   const [open = [], closed = []] = [all?.problems, all?.closed].map((some) =>
     some?.filter((one) => hasKey(one, key) || one.dependencies?.includes(key)),
   );
-  const name = answer.value?.name ?? address;
+  const name = performance?.name ?? address;
   return (
     <Page
       title={name}
@@ -25,7 +26,7 @@ export function DependencyPage(): ReactNode {
       <Columns
         aside={
           <>
-            <PerformanceNotes of={answer.value}>
+            <PerformanceNotes of={performance}>
               <ClosedProblems title="Earlier problems" of={closed} />
             </PerformanceNotes>
             <Callers targetKey={key} />
@@ -33,7 +34,7 @@ export function DependencyPage(): ReactNode {
         }
       >
         <ProblemList of={all && { ...all, problems: open, omittedCount: 0 }} />
-        <PerformanceSections answer={answer} problems={[...open, ...closed]} />
+        <PerformanceSections of={performance} problems={[...open, ...closed]} />
       </Columns>
     </Page>
   );

@@ -1,6 +1,6 @@
 /** Lists events in order, with related changes grouped. */
 import { asSentence, formatCount, formatNames } from '@muster/explain';
-import { type ReactNode, useMemo, useState } from 'react';
+import { type ReactNode, useEffect, useMemo, useState } from 'react';
 import { Link, useSearchParams } from 'wouter';
 import { withParam } from '../../data/filter.js';
 import { useEachSecond, useLiveChanges } from '../../data/hooks.js';
@@ -8,7 +8,6 @@ import { memberLink } from '../../data/links.js';
 import { usePast } from '../../data/past.js';
 import { Button } from '../../parts/button.js';
 import { Choice, ServiceAndZone } from '../../parts/choice.js';
-import { FaultLine } from '../../parts/fault.js';
 import { LogsLink } from '../../parts/logs-link.js';
 import { Page } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
@@ -24,19 +23,20 @@ const STATE_NAMES = STATES.map(([word]) => word);
 
 export function EventsPage(): ReactNode {
   const [params] = useSearchParams();
-  const asText = params.toString();
-  const filter = useMemo(() => filterIn(new URLSearchParams(asText)), [asText]);
+  const filter = filterIn(params);
   const [turn, setTurn] = useState(0);
-  const { events, fault, isAsking, hasMore, missing, more } = usePast(filter, PAGE, turn);
-  const rows = useMemo(() => eventRowsOf([], events, hasMore), [events, hasMore]);
-  const services = useMemo(() => servicesIn(events), [events]);
-  const fresh = countNew(useLiveChanges(), filter, rows[0]?.index ?? Number.MAX_SAFE_INTEGER);
-  const isDone = !isAsking && fault === null;
+  const { events, isAsking, hasMore, missing, more } = usePast(filter, PAGE, turn);
+  const rows = useMemo(() => eventRowsOf([], events ?? [], hasMore), [events, hasMore]);
+  const services = useMemo(() => servicesIn(events ?? []), [events]);
+  const changes = useLiveChanges();
+  const fresh = events === undefined ? 0 : countNew(changes, filter, rows[0]?.index ?? 0);
+  const isEmpty = events !== undefined && rows.length === 0;
+  // New events wait behind a button so that no row moves, but an empty list has no row.
+  const unlistedCount = isEmpty ? fresh : 0;
+  useEffect(() => void (unlistedCount > 0 && setTurn((before) => before + 1)), [unlistedCount]);
+  const empty = params.size > 0 ? 'No events match.' : 'There are no events yet.';
   return (
-    <Page
-      title="Events"
-      headline={<Headline newest={rows[0]} isEmpty={isDone && rows.length === 0} isFiltered={asText !== ''} />}
-    >
+    <Page title="Events" headline={isEmpty && fresh === 0 ? empty : <Headline newest={rows[0]} fresh={fresh} />}>
       <div className={styles.tools}>
         <Filters />
         <div role="status">
@@ -47,7 +47,6 @@ export function EventsPage(): ReactNode {
           )}
         </div>
       </div>
-      <FaultLine fault={fault} what="The events could not be read" />
       <ol className={styles.rows}>
         {rows.map((row) => (
           <Row key={row.key} row={row} services={services} />
@@ -60,7 +59,7 @@ export function EventsPage(): ReactNode {
           </Button>
         ) : missing !== '' ? (
           asSentence(missing)
-        ) : isDone && rows.length > 0 ? (
+        ) : rows.length > 0 ? (
           'There are no older events.'
         ) : null}
       </div>
@@ -68,18 +67,11 @@ export function EventsPage(): ReactNode {
   );
 }
 
-function Headline({
-  newest,
-  isEmpty,
-  isFiltered,
-}: {
-  readonly newest: EventRow | undefined;
-  readonly isEmpty: boolean;
-  readonly isFiltered: boolean;
-}): ReactNode {
+function Headline({ newest, fresh }: { readonly newest: EventRow | undefined; readonly fresh: number }): ReactNode {
   const atUnixMs = newest?.atUnixMs ?? 0;
   const age = useEachSecond((now) => formatAge(now - atUnixMs));
-  if (newest === undefined) return isEmpty ? (isFiltered ? 'No events match.' : 'There are no events yet.') : 'Events';
+  if (fresh > 0) return `${formatCount(fresh, 'change is', 'changes are')} newer than this list.`;
+  if (newest === undefined) return 'Events';
   return `The last change was ${age} ago.`;
 }
 

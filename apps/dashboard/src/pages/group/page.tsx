@@ -4,10 +4,10 @@ import { kafkaProblems, plain, formatNumber, rewordStored } from '@muster/explai
 import { type ReactNode, useMemo, useState } from 'react';
 import { Link, Redirect, useSearchParams } from 'wouter';
 import { nowUnixMs } from '../../data/clock.js';
-import { useAnswer, useMember } from '../../data/hooks.js';
+import { useMember } from '../../data/hooks.js';
 import { memberLink } from '../../data/links.js';
+import { useRead } from '../../data/reads.js';
 import { Button } from '../../parts/button.js';
-import { FaultLine } from '../../parts/fault.js';
 import { LogsLink } from '../../parts/logs-link.js';
 import { Page, Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
@@ -18,7 +18,6 @@ import { GROUP_STATUSES } from '../consumers/texts.js';
 import { groupIn, partitionsOf, type Standstill, standstillsOf, headingOf } from './findings.js';
 import styles from './page.module.css';
 
-const EVERY_MS = 3000;
 /** Number of partitions shown until the user expands the list. */
 const ROWS_FIRST = 50;
 
@@ -26,14 +25,13 @@ export function GroupPage(): ReactNode {
   const [params] = useSearchParams();
   const name = params.get('name') ?? '';
   const path = name === '' ? null : `/cluster/groups?group=${encodeURIComponent(name)}`;
-  const { value, fault } = useAnswer<ConsumerGroups>(path, EVERY_MS);
+  const { value } = useRead<ConsumerGroups>(path, { subject: 'the group', everyMs: 3000 });
   if (path === null) return <Redirect to="/groups" replace />;
   const group = value && groupIn(value.groups, params.get('kafka') || null);
   const title = `Group ${plain(name)}`;
   const absent = { headline: value === undefined ? title : `No consumer group ${plain(name)} is known.` };
   return (
     <Page title={title} {...(group === undefined ? absent : headingOf(group))}>
-      <FaultLine fault={fault} what="The group could not be read" />
       <div className={styles.body}>
         {value && kafkaProblems(value).map((problem) => <p key={problem}>{problem}.</p>)}
         {group === undefined ? (

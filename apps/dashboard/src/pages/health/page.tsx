@@ -1,10 +1,10 @@
 /** Whether this gateway's backend, its peers and the failover are sound, checked now. */
 import type { FleetHealth } from '@muster/contracts';
 import { type ReactNode, useState } from 'react';
-import { useAnswer, useEachSecond } from '../../data/hooks.js';
+import { useEachSecond } from '../../data/hooks.js';
+import { useRead } from '../../data/reads.js';
 import { byName } from '../../data/store.js';
 import { Button } from '../../parts/button.js';
-import { FaultLine } from '../../parts/fault.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { Ago, formatAge } from '../../parts/time.js';
@@ -17,9 +17,8 @@ const PATH = '/api/cluster/health-check';
 export function HealthPage(): ReactNode {
   // A fresh check repeats the write and read test. Otherwise the gateway returns its latest result.
   const [isFresh, setIsFresh] = useState(true);
-  const { value, fault, isAsking, again } = useAnswer<FleetHealth>(`${PATH}?fresh=${isFresh}`);
-  const [shown, setShown] = useState(value);
-  if (value !== undefined && value !== shown) setShown(value);
+  const options = { subject: 'the health check', absentAt: [401], series: PATH };
+  const { value: shown, isAbsent, isAsking, again } = useRead<FleetHealth>(`${PATH}?fresh=${isFresh}`, options);
   const ask = (fresh: boolean): void => (fresh === isFresh ? again() : setIsFresh(fresh));
   return (
     <Page
@@ -37,12 +36,10 @@ export function HealthPage(): ReactNode {
         </>
       }
     >
-      {fault?.statusCode === 401 ? (
+      {isAbsent && (
         <p className={styles.signIn}>
           <a href={signInLink()}>Sign in</a> to check the gateways.
         </p>
-      ) : (
-        <FaultLine fault={fault} what="The check could not be run" />
       )}
       {shown === undefined ? null : <Result of={shown} />}
     </Page>

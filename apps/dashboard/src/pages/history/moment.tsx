@@ -3,8 +3,7 @@ import type { MembersAt } from '@muster/contracts';
 import { membersAtSentence, stateOf } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link, useSearchParams } from 'wouter';
-import { useAnswer } from '../../data/hooks.js';
-import { FaultLine } from '../../parts/fault.js';
+import { useRead } from '../../data/reads.js';
 import { Page, Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { formatFull } from '../../parts/time.js';
@@ -16,7 +15,9 @@ import styles from './page.module.css';
 const HOUR_MS = 3_600_000;
 
 export function MomentPage({ at }: { readonly at: string }): ReactNode {
-  const { value, fault } = useAnswer<MembersAt>(`/cluster/history/at?time=${encodeURIComponent(at)}`);
+  const { value } = useRead<MembersAt>(`/cluster/history/at?time=${encodeURIComponent(at)}`, {
+    subject: 'the history',
+  });
   const members = value?.members ?? [];
   const notUp = members.flatMap(({ condition, change }) => (condition === 'up' || change === null ? [] : [{ change }]));
   return (
@@ -26,7 +27,6 @@ export function MomentPage({ at }: { readonly at: string }): ReactNode {
       lead={value && `On ${formatFull(value.atUnixMs)}.`}
       below={<Controls period={value && { fromUnixMs: value.atUnixMs - HOUR_MS, toUnixMs: value.atUnixMs }} />}
     >
-      <FaultLine fault={fault} what="The history could not be read" />
       <div className={styles.body}>
         {notUp.length === 0 ? null : (
           <Section title="Not up">

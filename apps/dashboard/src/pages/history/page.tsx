@@ -3,9 +3,7 @@ import type { Availability, MemberHistory, ServiceHistory, ServicesHistory } fro
 import { availabilitySentence, servicesSentence, unknownSentence } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { useSearchParams } from 'wouter';
-import { useAnswer } from '../../data/hooks.js';
-import type { Fault } from '../../data/requests.js';
-import { FaultLine } from '../../parts/fault.js';
+import { useRead } from '../../data/reads.js';
 import { Page } from '../../parts/page.js';
 import { formatDate } from '../../parts/time.js';
 import { iso, periodPath } from './address.js';
@@ -30,17 +28,15 @@ export function HistoryPage(): ReactNode {
 function PeriodPage({ params }: { readonly params: URLSearchParams }): ReactNode {
   const kind = params.get('member') ? 'member' : 'service';
   const name = params.get(kind);
-  const { value, fault, isFitted } = usePeriod(name ? `${kind}s/${encodeURIComponent(name)}` : 'services', params);
+  const { value, isFitted } = usePeriod(name ? `${kind}s/${encodeURIComponent(name)}` : 'services', params);
   const unknown = value && unknownSentence(rowsOf(value));
   const title = name ? `History of ${name}` : 'History';
-  const waiting = { headline: title, lead: fault === null ? 'Reading the history…' : '' };
   return (
     <Page
       title={title}
-      {...(value === undefined ? waiting : headingOf(value, isFitted))}
+      {...(value === undefined ? { headline: title } : headingOf(value, isFitted))}
       below={<Controls period={value} isFitted={isFitted} />}
     >
-      <FaultLine fault={fault} what="The history could not be read" />
       {unknown ? <p className={styles.unknown}>{unknown}</p> : null}
       {value && ('services' in value ? <Services history={value} /> : <Details history={value} />)}
     </Page>
@@ -50,19 +46,16 @@ function PeriodPage({ params }: { readonly params: URLSearchParams }): ReactNode
 const rowsOf = (answer: Answer): readonly Availability[] => ('services' in answer ? answer.services : [answer]);
 
 /** Unless the address names a period, an empty beginning is left out. */
-function usePeriod(
-  subject: string,
-  params: URLSearchParams,
-): { value: Answer | undefined; fault: Fault | null; isFitted: boolean } {
+function usePeriod(subject: string, params: URLSearchParams): { value: Answer | undefined; isFitted: boolean } {
   const [fitted, setFitted] = useState({ subject: '', from: '' });
   const isFree = !params.has('from') && !params.has('to');
   const isFitted = isFree && fitted.subject === subject;
   const path = periodPath(subject, isFitted ? new URLSearchParams({ from: fitted.from }) : params);
-  const { value, fault } = useAnswer<Answer>(path, params.has('to') ? 0 : EVERY_MS);
+  const { value } = useRead<Answer>(path, { subject: 'the history', ...(!params.has('to') && { everyMs: EVERY_MS }) });
   const startUnixMs = isFree && value !== undefined ? laterStart(value, rowsOf(value)) : null;
   const isNew = startUnixMs !== null && !(isFitted && iso(startUnixMs) === fitted.from);
   if (isNew) setFitted({ subject, from: iso(startUnixMs) });
-  return { value, fault, isFitted };
+  return { value, isFitted };
 }
 
 function headingOf(answer: Answer, isFitted: boolean): { headline: string; lead: string } {

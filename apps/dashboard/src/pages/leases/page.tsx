@@ -3,22 +3,20 @@ import type { ClusterLeases, LeaseView } from '@muster/contracts';
 import { formatCount, formatDuration, formatLeaseEnding } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
-import { useAnswer, useMembers } from '../../data/hooks.js';
+import { useMembers } from '../../data/hooks.js';
 import { memberLink, serviceLink } from '../../data/links.js';
-import { FaultLine } from '../../parts/fault.js';
+import { useRead } from '../../data/reads.js';
 import { Page } from '../../parts/page.js';
 import { Ago } from '../../parts/time.js';
 import styles from './page.module.css';
 import { answerOf } from './texts.js';
 
-const EVERY_MS = 2000;
 const ROWS_MAX = 200;
 
 export function LeasesPage(): ReactNode {
-  const { value, fault } = useAnswer<ClusterLeases>('/cluster/leases', EVERY_MS);
+  const { value } = useRead<ClusterLeases>('/cluster/leases', { subject: 'the leases', everyMs: 2000 });
   return (
     <Page title="Leases" {...(value === undefined ? { headline: 'Leases' } : answerOf(value))}>
-      <FaultLine fault={fault} what="The leases could not be read" />
       {value === undefined || value.leases.length === 0 ? null : <Leases leases={value.leases} />}
     </Page>
   );

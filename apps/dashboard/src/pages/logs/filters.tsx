@@ -5,6 +5,7 @@ import { type FormEvent, type ReactNode, useEffect, useRef } from 'react';
 import { Link, useSearchParams } from 'wouter';
 import { toggled, withParam } from '../../data/filter.js';
 import { useMembers } from '../../data/hooks.js';
+import { useRead } from '../../data/reads.js';
 import { Button } from '../../parts/button.js';
 import { Choice } from '../../parts/choice.js';
 import { fieldValue, iso } from '../history/address.js';
@@ -15,13 +16,15 @@ const TEXT_LENGTH_MAX = 200;
 
 interface FiltersProps {
   readonly aroundUnixMs: number | null;
-  /** The loaded records. Their services are offered too, because they need not be members. */
+  /** The loaded records. Their services are offered too, because another database may hold them. */
   readonly rows: readonly StoredLog[];
 }
 
 export function Filters({ aroundUnixMs, rows }: FiltersProps): ReactNode {
   const [params, setParams] = useSearchParams();
-  const services = [...new Set([...useMembers(), ...rows].map(({ service }) => service))].toSorted();
+  const stored =
+    useRead<{ services: string[] }>('/api/logs/services', { subject: null, absentAt: [404] }).value?.services ?? [];
+  const services = [...new Set([...[...useMembers(), ...rows].map(({ service }) => service), ...stored])].toSorted();
   const text = params.get('q') ?? '';
   const time = aroundUnixMs === null ? '' : fieldValue(aroundUnixMs);
   const fields = useRef<HTMLFormElement>(null);
@@ -38,9 +41,16 @@ export function Filters({ aroundUnixMs, rows }: FiltersProps): ReactNode {
     const isSame = Date.parse(given) === Date.parse(time);
     setParams(isSame ? next : withParam(next, 'around', given && iso(Date.parse(given))));
   };
+  /** Text that is typed but not sent yet applies with the next filter, so that the rows always fit the fields. */
+  const typed = (): URLSearchParams =>
+    withParam(params, 'q', fields.current?.querySelector('input')?.value.trim() ?? text);
   const chip = (name: string, label: string): ReactNode =>
     params.get(name) ? (
-      <Button className={styles.chip} title="Remove this filter" onClick={() => setParams(withParam(params, name, ''))}>
+      <Button
+        className={styles.chip}
+        title="Remove this filter"
+        onClick={() => setParams(withParam(typed(), name, ''))}
+      >
         {label} {plain(params.get(name) ?? '')} ✕
       </Button>
     ) : null;
@@ -64,13 +74,13 @@ export function Filters({ aroundUnixMs, rows }: FiltersProps): ReactNode {
               key={level}
               type="button"
               aria-pressed={params.get('level')?.split(',').includes(level) ?? false}
-              onClick={() => setParams(toggled(params, 'level', level), { replace: true })}
+              onClick={() => setParams(toggled(typed(), 'level', level), { replace: true })}
             >
               {level}
             </button>
           ))}
         </span>
-        {chip('member', 'Source') ?? <Choice name="service" all="All services" values={services} />}
+        {chip('member', 'Source') ?? <Choice name="service" all="All services" values={services} base={typed} />}
         {chip('trace', 'Trace')}
         {params.size > (params.has('live') ? 1 : 0) ? <Link href="/logs">Clear filters</Link> : null}
       </div>

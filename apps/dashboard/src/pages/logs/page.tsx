@@ -7,11 +7,11 @@ import { useMember } from '../../data/hooks.js';
 import { logsLink } from '../../data/links.js';
 import { Button } from '../../parts/button.js';
 import { Page } from '../../parts/page.js';
-import { formatFull } from '../../parts/time.js';
+import { formatFull, formatMoment } from '../../parts/time.js';
 import { Filters } from './filters.js';
 import styles from './page.module.css';
 import { aroundOf, filterOf, TAIL_ROWS_MAX } from './records.js';
-import { Row, formatSecond } from './row.js';
+import { Row } from './row.js';
 import { areFar, headlineOf, formatFault } from './texts.js';
 import { type Found, useRecords } from './use-records.js';
 
@@ -30,7 +30,7 @@ export function LogsPage(): ReactNode {
   const isFar = isDone && areFar(rows, aroundUnixMs);
   const headline = headlineOf(
     new URLSearchParams(filter),
-    aroundUnixMs === null ? '' : formatSecond(aroundUnixMs),
+    aroundUnixMs === null ? '' : formatMoment(aroundUnixMs),
     isEmpty,
   );
   return (

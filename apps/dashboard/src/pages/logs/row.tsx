@@ -2,10 +2,9 @@
 import type { StoredLog } from '@muster/contracts';
 import { memo, type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
-import { nowUnixMs } from '../../data/clock.js';
 import { useMember } from '../../data/hooks.js';
 import { logsLink, memberLink } from '../../data/links.js';
-import { formatClock, formatDayAndMinute } from '../../parts/time.js';
+import { formatMoment } from '../../parts/time.js';
 import styles from './page.module.css';
 import { isTraceId, lineOf, visible } from './records.js';
 
@@ -14,12 +13,6 @@ const TONES: Readonly<Record<string, string | undefined>> = {
   error: styles.error,
   fatal: styles.error,
 };
-
-/** The time of day with its second, and the date unless it is today. */
-export const formatSecond = (unixMs: number): string =>
-  new Date(unixMs).toDateString() === new Date(nowUnixMs()).toDateString()
-    ? formatClock(unixMs)
-    : formatDayAndMinute(unixMs) + formatClock(unixMs).slice(-3);
 
 interface RowProps {
   readonly record: StoredLog;
@@ -33,7 +26,7 @@ export const Row = memo(({ record, onOpen }: RowProps): ReactNode => {
     <li>
       <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
         <summary onClick={onOpen}>
-          <time dateTime={time}>{formatSecond(Date.parse(time))}</time>
+          <time dateTime={time}>{formatMoment(Date.parse(time))}</time>
           <span className={TONES[level]}>{level}</span>
           <span>{lineOf(source.startsWith(service) ? source : `${service} · ${source}`)}</span>
           <code>{lineOf(message)}</code>

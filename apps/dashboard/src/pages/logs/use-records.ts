@@ -1,7 +1,6 @@
 /** Loads log records page by page, and adds those of the live tail. */
 import type { StoredLog } from '@muster/contracts';
 import { useEffect, useMemo, useState, useSyncExternalStore } from 'react';
-import { useLink } from '../../data/hooks.js';
 import { ask, type Fault } from '../../data/requests.js';
 import { iso } from '../history/address.js';
 import { type LogPage, NO_RECORDS, type Query, type Records, TAIL_ROWS_MAX, withPage, withTail } from './records.js';
@@ -119,9 +118,7 @@ export interface Found extends Loaded {
 }
 
 export function useRecords(filter: string, aroundUnixMs: number | null, isLive: boolean): Found {
-  // A sign-in repeats the search, and a sign-out clears the records.
-  const isSignedOut = useLink().state === 'signed-out';
-  const search = useMemo(() => new Search(filter, aroundUnixMs), [filter, aroundUnixMs, isSignedOut]);
+  const search = useMemo(() => new Search(filter, aroundUnixMs), [filter, aroundUnixMs]);
   const state = useSyncExternalStore(search.subscribe, () => search.state);
   // A consumer serves only a few tails at once, so a hidden tab closes its tail.
   const isVisible = useSyncExternalStore(onVisibility, () => !document.hidden);

@@ -6,10 +6,6 @@ export interface ActionTexts {
   readonly button: string;
   /** The effect of the action, shown before it is confirmed. */
   readonly means: string;
-  /** The success message, which follows the member's name. */
-  readonly done: string;
-  /** The action that undoes this one; null if there is none. */
-  readonly undo: OperatorAction | null;
 }
 
 export const ACTIONS: Readonly<Record<OperatorAction, ActionTexts>> = {
@@ -17,43 +13,31 @@ export const ACTIONS: Readonly<Record<OperatorAction, ActionTexts>> = {
     action: 'drain',
     button: 'Drain',
     means: 'It gets no new requests and finishes its work. A restart ends this.',
-    done: 'is drained',
-    undo: 'uncordon',
   },
   cordon: {
     action: 'cordon',
     button: 'Cordon',
     means: 'It gets no new requests, also after a restart, until you undo this.',
-    done: 'is cordoned',
-    undo: 'uncordon',
   },
   uncordon: {
     action: 'uncordon',
     button: 'Send requests again',
     means: 'It gets requests as soon as it is healthy.',
-    done: 'gets requests again',
-    undo: null,
   },
   evict: {
     action: 'evict',
     button: 'Evict',
     means: 'It is marked down immediately. This cannot be undone: it rejoins only after a restart.',
-    done: 'is evicted',
-    undo: null,
   },
   forget: {
     action: 'forget',
     button: 'Forget',
     means: 'It is no longer listed, and its marks are gone. If it starts again, it joins as a new member.',
-    done: 'is forgotten',
-    undo: null,
   },
   adopt: {
     action: 'adopt',
     button: 'Adopt',
     means: 'Its service moves to the environment that it names. Members that name another get no requests or leases.',
-    done: 'now sets the environment of its service',
-    undo: null,
   },
 };
 
@@ -68,8 +52,9 @@ export function actionsFor({
 }): ActionTexts[] {
   const { drain, cordon, uncordon, evict, forget, adopt } = ACTIONS;
   // Draining ends with the process, but a cordon also applies after a restart.
-  if (status === 'DOWN' || status === 'LEFT') return marks.includes('cordoned') ? [uncordon, forget] : [forget];
-  if (marks.includes('draining') || marks.includes('cordoned')) return [uncordon, evict];
+  if (status === 'DOWN' || status === 'LEFT') return marks.includes('cordoned') ? [uncordon, forget] : [cordon, forget];
+  if (marks.includes('cordoned')) return [uncordon, evict];
+  if (marks.includes('draining')) return [uncordon, cordon, evict];
   if (excluded?.cause === 'environment') return [adopt, evict];
   return status === 'LEAVING' ? [cordon, evict] : [drain, cordon, evict];
 }

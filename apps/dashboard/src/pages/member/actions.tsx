@@ -1,53 +1,67 @@
-/** Takes a member out of service and back: asks for a reason in place, and says what was done. */
-import type { OperatorAction } from '@muster/contracts';
+/** Acts on one member or on several: asks for a reason in place, and then says how each of them is. */
+import type { OperatorResult } from '@muster/contracts';
+import { formatNames } from '@muster/explain';
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
-import { useHasQuorum } from '../../data/hooks.js';
-import type { Fault } from '../../data/requests.js';
-import { sendAction as give, useSession } from '../../data/session.js';
-import type { Member } from '../../live/brief-message.js';
+import { act, type Outcome, useAction } from '../../data/actions.js';
+import { useLacksQuorum, useLink, useMembers } from '../../data/hooks.js';
+import { useSession } from '../../data/session.js';
 import { Button, Field } from '../../parts/button.js';
-import { FaultLine } from '../../parts/fault.js';
-import { ACTIONS, actionsFor, type ActionTexts } from './actions-of.js';
+import { OutcomeLine } from '../../parts/outcome.js';
+import type { ActionTexts } from './actions-of.js';
 import styles from './actions.module.css';
+import { type Attempt, describePresent, type Marked, newestOf, type Step, undoStepsOf } from './attempts.js';
 
-/** `buttons` go beside the headline. `below` holds the confirmation form and the result. */
-export function useActions(member: Member): { readonly buttons: ReactNode; readonly below: ReactNode } {
-  const session = useSession();
-  const hasQuorum = useHasQuorum();
+interface Plan extends Omit<Attempt, 'outcome'> {
+  readonly steps: readonly Step[];
+  readonly reason: string;
+}
+
+/** Stops at the first step that is not done. */
+async function attempt({ before, action, steps, reason }: Plan): Promise<Attempt[]> {
+  let outcome: Outcome<OperatorResult> | undefined;
+  for (const { action: route, keep } of steps) {
+    outcome = await act(`/cluster/members/${encodeURIComponent(before.nodeId)}/${route}`, { reason, keep });
+    if (outcome.kind !== 'done') break;
+  }
+  return outcome === undefined ? [] : [{ before, action, outcome }];
+}
+
+const namesOf = (members: readonly Marked[]): string =>
+  formatNames(
+    members.map(({ nodeId }) => nodeId),
+    members.length,
+  );
+
+/** `below` holds the confirmation form and the result. */
+export function useActions(
+  members: readonly Marked[],
+  offered: readonly ActionTexts[],
+): { readonly buttons: ReactNode; readonly below: ReactNode } {
+  const [session, lacksQuorum] = [useSession(), useLacksQuorum()];
   const [pending, setPending] = useState<ActionTexts | null>(null);
-  const [done, setDone] = useState<ActionTexts | null>(null);
-  const [fault, setFault] = useState<Fault | null>(null);
-  const [isBusy, setIsBusy] = useState(false);
+  const { run, result, isBusy, reset } = useAction(async (plans: readonly Plan[]) => {
+    const attempts = (await Promise.all(plans.map(attempt))).flat();
+    // After a refusal the form stays, with its reason.
+    if (attempts.some(({ outcome }) => outcome.kind !== 'refused')) setPending(null);
+    return attempts;
+  });
   // The button that gets the keyboard focus back on cancel.
   const opener = useRef<HTMLButtonElement | null>(null);
   if (session?.role !== 'operator') return { buttons: undefined, below: null };
-  const { nodeId } = member;
+  const give = ({ action }: ActionTexts, reason: string): void =>
+    run(members.map((before) => ({ before, action, steps: [{ action }], reason })));
 
-  async function carryOut(action: OperatorAction, reason: string): Promise<void> {
-    setIsBusy(true);
-    const answer = await give(nodeId, action, reason);
-    setIsBusy(false);
-    setFault(answer.kind === 'fault' ? answer : null);
-    if (answer.kind === 'fault') return;
-    setPending(null);
-    setDone(ACTIONS[action]);
-  }
-  const choose = (texts: ActionTexts): void => {
-    setDone(null);
-    setFault(null);
-    if (texts.action === 'uncordon') void carryOut('uncordon', '');
-    else setPending(texts);
-  };
-
-  const buttons = actionsFor(member).map((texts) => (
+  const buttons = offered.map((texts) => (
     <Button
       key={texts.action}
       kind={texts.action === 'evict' ? 'danger' : 'usual'}
-      disabled={!hasQuorum || isBusy}
+      disabled={lacksQuorum || isBusy}
       aria-expanded={texts.action === 'uncordon' ? undefined : pending === texts}
       onClick={({ currentTarget }) => {
         opener.current = currentTarget;
-        choose(texts);
+        reset();
+        if (texts.action === 'uncordon') give(texts, '');
+        else setPending(texts);
       }}
     >
       {texts.button}
@@ -55,85 +69,98 @@ export function useActions(member: Member): { readonly buttons: ReactNode; reado
   ));
   const below = (
     <div className={styles.below}>
-      {hasQuorum ? null : (
-        <p className={styles.off}>The cluster cannot agree on changes now, so actions are disabled.</p>
-      )}
-      {pending === null ? null : (
+      {pending === null || members.length === 0 ? null : (
         <Form
           key={pending.action}
           texts={pending}
-          nodeId={nodeId}
+          members={members}
           isBusy={isBusy}
           onCancel={() => {
             setPending(null);
             opener.current?.focus();
           }}
-          onGive={(reason) => void carryOut(pending.action, reason)}
+          onGive={(reason) => give(pending, reason)}
         />
       )}
-      <Outcome of={done} nodeId={nodeId} isBusy={isBusy} onUndo={(action) => void carryOut(action, '')} />
-      <FaultLine fault={fault} what="Nothing was done" />
+      <Result of={result} onUndo={run} />
     </div>
   );
   return { buttons, below };
 }
 
-interface OutcomeProps {
-  /** Null: nothing was done yet. */
-  readonly of: ActionTexts | null;
-  readonly nodeId: string;
-  readonly isBusy: boolean;
-  readonly onUndo: (action: OperatorAction) => void;
+interface ResultProps {
+  readonly of: readonly Attempt[] | undefined;
+  readonly onUndo: (plans: readonly Plan[]) => void;
 }
 
-/** Takes the focus, so that keyboard users continue at the result. */
-function Outcome({ of: done, nodeId, isBusy, onUndo }: OutcomeProps): ReactNode {
+/** Follows the live view, so it stays true. It takes the focus, so that keyboard users continue at the result. */
+function Result({ of, onUndo }: ResultProps): ReactNode {
+  const live = new Map(useMembers().map((member) => [member.nodeId, member]));
+  const isLive = useLink().state === 'open';
   const line = useRef<HTMLParagraphElement>(null);
-  useEffect(() => {
-    if (done !== null) line.current?.focus();
-  }, [done]);
-  const undo = done?.undo ?? null;
+  useEffect(() => of && line.current?.focus(), [of]);
+  const known = (of ?? [])
+    .filter(({ outcome }) => outcome.kind === 'done' || (outcome.kind === 'unknown' && isLive))
+    .map((made) => [made, newestOf(made, live.get(made.before.nodeId))] as const);
+  const undo = known
+    .map(([made, now]) => ({ before: made.before, action: null, steps: undoStepsOf(made, now), reason: '' }))
+    .filter(({ steps }) => steps.length > 0);
+  const failed = Map.groupBy(of ?? [], ({ outcome }) => (outcome.kind === 'refused' ? outcome.message : outcome.kind));
   return (
-    <p role="status" className={styles.done} ref={line} tabIndex={-1}>
-      {done === null ? '' : `${nodeId} ${done.done}. `}
-      {undo === null ? null : (
-        <Button kind="plain" disabled={isBusy} onClick={() => onUndo(undo)}>
-          Undo
-        </Button>
-      )}
-    </p>
+    <>
+      {Array.from(failed, ([key, alike]) => (
+        <OutcomeLine key={key} of={alike[0]?.outcome} names={namesOf(alike.map(({ before }) => before))} />
+      ))}
+      <p role="status" className={styles.done} ref={line} tabIndex={-1}>
+        {describePresent(known.map(([{ before }, now]) => [before.nodeId, now]))}
+        {undo.length > 0 && (
+          <>
+            {' '}
+            <Button kind="plain" onClick={() => onUndo(undo)}>
+              Undo
+            </Button>
+          </>
+        )}
+      </p>
+    </>
   );
 }
 
 interface FormProps {
   readonly texts: ActionTexts;
-  readonly nodeId: string;
+  readonly members: readonly Marked[];
   readonly isBusy: boolean;
   readonly onCancel: () => void;
   readonly onGive: (reason: string) => void;
 }
 
 /** The confirmation form. Eviction cannot be undone, so it requires typing the node id. */
-function Form({ texts, nodeId, isBusy, onCancel, onGive }: FormProps): ReactNode {
+function Form({ texts, members, isBusy, onCancel, onGive }: FormProps): ReactNode {
+  const names = namesOf(members);
   const [reason, setReason] = useState('');
   const [typed, setTyped] = useState('');
   const isFinal = texts.action === 'evict';
   const submit = (event: FormEvent): void => {
     event.preventDefault();
-    if (!isFinal || typed.trim() === nodeId) onGive(reason.trim());
+    if (!isFinal || typed.trim() === names) onGive(reason.trim());
   };
   return (
     <form
       className={styles.form}
-      aria-label={`${texts.button} ${nodeId}`}
+      aria-label={`${texts.button} ${names}`}
       onSubmit={submit}
-      onKeyDown={(event) => event.key === 'Escape' && onCancel()}
+      onKeyDown={(event) => {
+        if (event.key !== 'Escape') return;
+        // Esc would also clear the page's filter.
+        event.stopPropagation();
+        onCancel();
+      }}
     >
       <p className={styles.means}>
         <b>
-          {texts.button} {nodeId}?
+          {texts.button} {names}?
         </b>{' '}
-        {texts.means}
+        {members.length === 1 ? texts.means : texts.means.replace(/^It /, 'Each ')}
       </p>
       <div className={styles.fields}>
         <Field
@@ -146,7 +173,7 @@ function Form({ texts, nodeId, isBusy, onCancel, onGive }: FormProps): ReactNode
         />
         {isFinal ? (
           <Field
-            label={`Type ${nodeId} to confirm`}
+            label={`Type ${names} to confirm`}
             value={typed}
             autoComplete="off"
             spellCheck={false}
@@ -156,7 +183,7 @@ function Form({ texts, nodeId, isBusy, onCancel, onGive }: FormProps): ReactNode
         <Button
           type="submit"
           kind={isFinal ? 'danger' : 'main'}
-          disabled={isBusy || (isFinal && typed.trim() !== nodeId)}
+          disabled={isBusy || (isFinal && typed.trim() !== names)}
         >
           {texts.button}
         </Button>

@@ -14,10 +14,9 @@ const ROWS = 8;
 
 export function History({ member }: { readonly member: Member }): ReactNode {
   const { nodeId, index } = member;
-  const filter = useMemo(() => ({ nodeId }), [nodeId]);
   // Passing `index` reloads the events whenever this member changes.
-  const { events } = usePast(filter, ROWS, index);
-  const rows = useMemo(() => eventRowsOf([], events, false).slice(0, ROWS), [events]);
+  const { events } = usePast({ nodeId }, ROWS, index);
+  const rows = useMemo(() => eventRowsOf([], events ?? [], false).slice(0, ROWS), [events]);
   if (rows.length === 0) return null;
   return (
     <Section

@@ -4,10 +4,8 @@ import { doubtSentence, howWeKnow, formatNames } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { nowUnixMs } from '../../data/clock.js';
 import { Section } from '../../parts/page.js';
-import { Moment, formatClock } from '../../parts/time.js';
+import { Moment, formatClock, isToday } from '../../parts/time.js';
 import styles from './known.module.css';
-
-const DAY_MS = 86_400_000;
 
 export function Known({ why }: { readonly why: Why }): ReactNode {
   const steps = howWeKnow(why, nowUnixMs());
@@ -19,7 +17,7 @@ export function Known({ why }: { readonly why: Why }): ReactNode {
           <li key={`${at} ${kind}`} className={styles[kind]}>
             {kind === 'now' ? (
               <span className={styles.time}>now</span>
-            ) : nowUnixMs() - atUnixMs > DAY_MS ? (
+            ) : !isToday(atUnixMs) ? (
               <Moment className={styles.time} unixMs={atUnixMs} />
             ) : (
               <time className={styles.time} dateTime={new Date(atUnixMs).toISOString()}>

@@ -38,7 +38,7 @@ describe('the curve of suspicion', () => {
 });
 
 test('each state has the orders that can be carried out, and a mark can be taken back', () => {
-  const words = (status: (typeof MEMBER_STATUSES)[number], ...marks: ('cordoned' | 'damped')[]): string =>
+  const words = (status: (typeof MEMBER_STATUSES)[number], ...marks: ('cordoned' | 'draining' | 'damped')[]): string =>
     actionsFor({ status, marks })
       .map(({ action }) => action)
       .join(' ');
@@ -47,11 +47,12 @@ test('each state has the orders that can be carried out, and a mark can be taken
     'HEALTHY drain cordon evict',
     'DEGRADED drain cordon evict',
     'SUSPECT drain cordon evict',
-    'DOWN forget',
+    'DOWN cordon forget',
     'LEAVING cordon evict',
-    'LEFT forget',
+    'LEFT cordon forget',
   ]);
   expect(words('HEALTHY', 'cordoned')).toBe('uncordon evict');
+  expect(words('HEALTHY', 'draining')).toBe('uncordon cordon evict');
   expect(words('DOWN', 'cordoned')).toBe('uncordon forget');
   expect(words('HEALTHY', 'damped')).toBe('drain cordon evict');
 });

@@ -3,12 +3,12 @@ import type { MemberStatusView, Why } from '@muster/contracts';
 import { briefly, isServing, formatCount, stateOf, titleOf, whatToDo, whatWouldChange } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
-import { useAnswer, useEachSecond, useIsKnown, useMember, useMembers } from '../../data/hooks.js';
+import { useEachSecond, useIsKnown, useMember, useMembers } from '../../data/hooks.js';
 import { nowUnixMs } from '../../data/clock.js';
+import { useRead } from '../../data/reads.js';
 import type { Member } from '../../live/brief-message.js';
-import { FaultLine } from '../../parts/fault.js';
 import { Columns, Page, Section } from '../../parts/page.js';
-import { formatClock } from '../../parts/time.js';
+import { formatMoment } from '../../parts/time.js';
 import { plotsOf } from '../../parts/trend-plots.js';
 import { TrendSection, useTrends } from '../../parts/trends.js';
 import { Details } from './details.js';
@@ -16,13 +16,14 @@ import { History } from './history.js';
 import { Known } from './known.js';
 import { withStateLabels } from './state-labels.js';
 import { leadOf } from './lead.js';
+import { actionsFor } from './actions-of.js';
 import { useActions } from './actions.js';
 import styles from './page.module.css';
 import { Score } from './score.js';
 import { Suspicion } from './suspicion.js';
 import { Where } from './where.js';
 
-const EVERY_MS = 2000;
+const EVIDENCE = { subject: 'the evidence', everyMs: 2000 };
 
 export function MemberPage({ nodeId }: { readonly nodeId: string }): ReactNode {
   const member = useMember(nodeId);
@@ -45,13 +46,13 @@ export function MemberPage({ nodeId }: { readonly nodeId: string }): ReactNode {
 
 function Found({ member }: { readonly member: Member }): ReactNode {
   const path = `/cluster/members/${encodeURIComponent(member.nodeId)}`;
-  const { value: why, fault } = useWhy(path);
-  const full = useAnswer<MemberStatusView>(path, EVERY_MS).value;
-  const actions = useActions(member);
+  const why = useWhy(path);
+  const full = useRead<MemberStatusView>(path, EVIDENCE).value;
+  const actions = useActions([member], actionsFor(member));
   const rest = useEachSecond((now) => briefly({ ...member, marked: why?.marked }, now));
   const isGone = member.status === 'DOWN' || member.status === 'LEFT';
   const trends = useTrends({ member: member.nodeId });
-  const plots = trends.value && plotsOf(trends.value, 'member');
+  const plots = trends && plotsOf(trends, 'member');
   const lead = leadOf(member, plots ?? []);
   const others = plots?.filter((plot) => plot !== lead);
   const silence = why === undefined ? null : <Suspicion why={why} />;
@@ -67,27 +68,22 @@ function Found({ member }: { readonly member: Member }): ReactNode {
       <Columns
         aside={
           <>
-            <Where member={member} groups={trends.value?.groups ?? []} />
+            <Where member={member} groups={trends?.groups ?? []} />
             <History member={member} />
           </>
         }
       >
         {lead === 'silence' ? silence : null}
         {lead === 'silence' || lead === null ? null : (
-          <TrendSection title="The problem over time" answer={trends} plots={[lead]} isLead />
+          <TrendSection title="The problem over time" trends={trends} plots={[lead]} isLead />
         )}
-        <FaultLine fault={fault} what="The evidence could not be read" />
-        {why === undefined ? (
-          fault === null ? (
-            <p className={styles.late}>Loading the evidence…</p>
-          ) : null
-        ) : (
+        {why === undefined ? null : (
           <>
             <Advice why={why} />
             <Known why={why} />
           </>
         )}
-        {others?.length === 0 && plots?.length === 1 ? null : <TrendSection answer={trends} plots={others} />}
+        {others?.length === 0 && plots?.length === 1 ? null : <TrendSection trends={trends} plots={others} />}
         <div className={styles.pair}>
           {full === undefined || full.healthTerms.length === 0 || isGone ? null : (
             <Score member={full} healthGate={member.healthGate} />
@@ -101,13 +97,12 @@ function Found({ member }: { readonly member: Member }): ReactNode {
 }
 
 /** Prefers the leader's evidence, on which verdicts rest. Without a leader, takes that of any coordinator. */
-function useWhy(path: string): ReturnType<typeof useAnswer<Why>> {
-  const leading = useAnswer<Why>(`${path}/why?consistency=leader`, EVERY_MS);
-  const isAlone = leading.fault?.statusCode === 503;
-  const any = useAnswer<Why>(isAlone ? `${path}/why` : null, isAlone ? EVERY_MS : 0);
-  const answer = isAlone ? any : leading;
+function useWhy(path: string): Why | undefined {
+  const leading = useRead<Why>(`${path}/why?consistency=leader`, { ...EVIDENCE, absentAt: [503] });
+  const any = useRead<Why>(leading.isAbsent ? `${path}/why` : null, EVIDENCE);
+  const why = leading.value ?? any.value;
   // Silence is not measured for a member that has left. Its evidence says 0, as if a heartbeat had just arrived.
-  return answer.value?.status === 'LEFT' ? { ...answer, value: { ...answer.value, now: null } } : answer;
+  return why?.status === 'LEFT' ? { ...why, now: null } : why;
 }
 
 /** Says how many other members of the service take requests. */
@@ -128,9 +123,9 @@ const takes = (count: number): string => (count === 1 ? 'takes' : 'take');
 
 function Advice({ why }: { readonly why: Why }): ReactNode {
   const changes = useEachSecond((now) =>
-    whatWouldChange(why, { nowUnixMs: now, clock: formatClock }).map(withStateLabels).join('\n'),
+    whatWouldChange(why, { nowUnixMs: now, clock: formatMoment }).map(withStateLabels).join('\n'),
   );
-  const todo = whatToDo(why, { nowUnixMs: nowUnixMs(), clock: formatClock });
+  const todo = whatToDo(why, { nowUnixMs: nowUnixMs(), clock: formatMoment });
   return (
     <div className={styles.pair}>
       {todo.length === 0 ? null : <Lines title="What to do" lines={todo} />}

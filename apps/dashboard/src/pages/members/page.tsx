@@ -25,7 +25,8 @@ export function MembersPage(): ReactNode {
   const isFiltered = isFiltering(filter);
   const found = useMemo(() => members.filter((one) => matches(filter, one)), [members, filter]);
   const total = formatCount(members.length, 'member');
-  if (isKnown && members.length === 0)
+  if (!isKnown) return <Page title="Members" headline="Members" />;
+  if (members.length === 0)
     return (
       <Page title="Members" headline="No service has joined yet.">
         <FirstSteps />
@@ -34,7 +35,7 @@ export function MembersPage(): ReactNode {
   return (
     <Page
       title="Members"
-      headline={isFiltered ? `${formatNumber(found.length)} of ${total}.` : isKnown ? `${total}.` : 'Members'}
+      headline={isFiltered ? `${formatNumber(found.length)} of ${total}.` : `${total}.`}
       rest={found.length > 0 ? servingOf(found) : ''}
     >
       <div className={styles.tools}>
@@ -49,7 +50,7 @@ export function MembersPage(): ReactNode {
         </div>
       </div>
       <Rows params={params} />
-      {isKnown && found.length === 0 ? (
+      {found.length === 0 ? (
         <p className={styles.none}>No member matches. The search covers names, services and zones.</p>
       ) : null}
     </Page>
@@ -103,7 +104,7 @@ function Rows({ params }: { readonly params: URLSearchParams }): ReactNode {
         onPick={pick}
         onHold={setIsHeld}
       />
-      <Picked nodeIds={picked} onClear={() => setPicked(new Set())} />
+      {picked.size > 0 && <Picked nodeIds={picked} onClear={() => setPicked(new Set())} />}
     </>
   );
 }

@@ -1,12 +1,11 @@
 /** Getting started: a code sample that joins a service to this cluster. */
-import type { CoordinatorsView } from '@muster/contracts';
 import type { ReactNode } from 'react';
-import { useAnswer } from '../../data/hooks.js';
+import { useCoordinators } from '../../data/sources.js';
 import { Section } from '../../parts/page.js';
 import styles from './first-steps.module.css';
 
 export function FirstSteps(): ReactNode {
-  const { value } = useAnswer<CoordinatorsView>('/cluster/coordinators');
+  const value = useCoordinators();
   const urls = value?.coordinators.map(({ httpUrl }) => httpUrl).filter((url) => url !== '') ?? [];
   if (value === undefined) return null;
   // Without coordinators, agents send their heartbeats to the gateways.

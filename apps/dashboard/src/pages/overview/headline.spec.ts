@@ -6,6 +6,7 @@ const NOW = 1_766_000_000_000;
 const calm: Situation = {
   members: someMembers(3, { changedAtUnixMs: NOW - 7_200_000 }),
   brakes: [],
+  problems: [],
   hasQuorum: true,
   hasCoordinators: true,
   link: { state: 'open' },

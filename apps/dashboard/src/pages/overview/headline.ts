@@ -1,5 +1,5 @@
 /** The first line of the page: whether requests are answered, and if not all is well, what is the matter. Pure. */
-import type { Brake, Problem, ServiceStatus } from '@muster/contracts';
+import type { Brake, Mute, Problem, ServiceStatus } from '@muster/contracts';
 import {
   affectedName,
   asSentence,
@@ -12,6 +12,7 @@ import {
   stateOf,
 } from '@muster/explain';
 import { findOwnService } from '@muster/membership';
+import { isHandled } from '../../data/problems.js';
 import type { Member } from '../../live/brief-message.js';
 import type { Link } from '../../live/link.js';
 import { noteOf } from '../../parts/silences/texts.js';
@@ -20,8 +21,9 @@ import { shownServicesOf } from '../service/status.js';
 export interface Situation {
   readonly members: readonly Member[];
   readonly brakes: readonly Brake[];
-  /** Open problems. Members may all be well while their dependency or one of their routes fails. */
-  readonly problems?: readonly Problem[] | undefined;
+  /** Open problems. Members may all be well while their dependency or one of their routes fails. Undefined: not read. */
+  readonly problems: readonly Problem[] | undefined;
+  readonly mutes?: readonly Mute[] | undefined;
   readonly hasQuorum: boolean;
   readonly source?: 'gossip' | undefined;
   /** Members that take part in gossip. */
@@ -51,9 +53,8 @@ export const hasNoService = (members: readonly Member[]): boolean =>
   members.every((member) => ['coordinator', 'gateway'].includes(findOwnService(member) ?? ''));
 
 export function headlineOf(situation: Situation): Headline {
-  const { members, brakes, hasQuorum, hasCoordinators, link, ageMs, nowUnixMs } = situation;
+  const { members, hasQuorum, link, ageMs, problems } = situation;
   const present = members.filter(({ status }) => status !== 'LEFT');
-  const share = shareOf(present);
   if (link.state === 'lost')
     return {
       headline: 'This page has lost its connection to the gateway.',
@@ -61,6 +62,14 @@ export function headlineOf(situation: Situation): Headline {
       lead: `${link.why === null ? 'The gateway is not responding.' : asSentence(link.why)} What you see is ${formatSeconds(ageMs)} old; the page keeps retrying.`,
     };
   if (!hasQuorum && situation.source === 'gossip') return byGossip(present, situation);
+  // Members alone would blame the victims of a fault, or call a cluster well whose routes fail.
+  if (hasQuorum && problems === undefined) return { headline: 'Overview', rest: '', lead: '' };
+  return ofCluster(present, situation);
+}
+
+function ofCluster(present: readonly Member[], situation: Situation): Headline {
+  const { brakes, hasQuorum, hasCoordinators, ageMs, nowUnixMs } = situation;
+  const share = shareOf(present);
   const undecided = hasCoordinators ? NO_MAJORITY : NO_BACKEND;
   const failed = hasQuorum ? failedServices(present) : [];
   const silent = unanswered(present, brakes).filter((name) => !failed.some((service) => service.name === name));
@@ -115,19 +124,20 @@ export function headlineOf(situation: Situation): Headline {
   return wellOf(present, share, nowUnixMs);
 }
 
-/** The worst problem, unless the live view, which is some seconds ahead, shows something worse. */
-function leadingProblem({ problems = [], brakes }: Situation, hasOutage: boolean): Problem | undefined {
+/** The worst problem that needs attention, unless the live view, which is some seconds ahead, shows something worse. */
+function leadingProblem({ problems = [], mutes = [], brakes }: Situation, hasOutage: boolean): Problem | undefined {
   const isCritical = ({ severity }: Problem): boolean => severity === 'critical';
   const [worst] = problems
     .filter(({ kind }) => kind !== 'back')
     .toSorted(
       (a, b) =>
-        Number(!b.silenced) - Number(!a.silenced) ||
+        Number(isHandled(a, mutes)) - Number(isHandled(b, mutes)) ||
         Number(isCritical(b)) - Number(isCritical(a)) ||
         (b.affected?.length ?? 0) - (a.affected?.length ?? 0),
     );
   if (worst === undefined) return undefined;
-  if (!isCritical(worst)) return hasOutage || brakes.length > 0 ? undefined : worst;
+  const isUnexplained = (hasOutage || brakes.length > 0) && !problems.some(isCritical);
+  if (!isCritical(worst)) return isUnexplained ? undefined : worst;
   // The headline for a brake names the same cause, and adds why no member is declared down.
   return brakes.length > 0 && !hasOutage && ['zone', 'silence'].includes(worst.kind) ? undefined : worst;
 }
@@ -137,7 +147,8 @@ function ofProblem(problem: Problem, present: readonly Member[], { problems = []
   const [incident, silent] = [incidentOf(present), unanswered(present, brakes)];
   const are = affected.length === 1 ? 'is' : 'are';
   const who = `${formatNames(affected.map(affectedName), 4)} ${are} ${kind === 'back' ? 'recovering' : 'affected'}.`;
-  const calm = severity === 'warning' && incident !== '' ? 'All services are still available.' : '';
+  const isMild = severity === 'warning' && problems.every((other) => other.severity === 'warning');
+  const calm = isMild && incident !== '' ? 'All services are still available.' : '';
   const lead = [
     ...[problem.acknowledged, problem.silenced].map((note) => note && `${noteOf(note)}.`),
     silent.length > 0 && `No member is available for ${formatNames(silent)}.`,

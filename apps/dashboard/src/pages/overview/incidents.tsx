@@ -9,7 +9,7 @@ import { isAbout } from '../../data/about.js';
 import { Section } from '../../parts/page.js';
 import { ProblemList } from '../../parts/problems.js';
 import { Shape } from '../../parts/shape.js';
-import { Ago, formatAge, formatClock } from '../../parts/time.js';
+import { Ago, formatAge, formatMoment } from '../../parts/time.js';
 import styles from './incidents.module.css';
 
 const ROWS_MAX = 6;
@@ -26,23 +26,29 @@ export const Incidents = memo(function Incidents({
   return (
     <>
       <ProblemList of={answer} />
-      <Unwell coordinators={coordinators} problems={answer?.problems ?? []} />
+      <Unwell coordinators={coordinators} problems={answer?.problems} />
     </>
   );
 });
 
 /** These rows come from the live view, so they are there before the leader has made a problem of them. */
-function Unwell({ coordinators, problems }: IncidentsProps & { readonly problems: readonly Problem[] }): ReactNode {
+function Unwell({
+  coordinators,
+  problems,
+}: IncidentsProps & { readonly problems: readonly Problem[] | undefined }): ReactNode {
   const [members, brakes, nowUnixMs] = [useMembers(), useBrakes(), useNow()];
   const away = awayOf(coordinators);
   const others = members.filter(({ nodeId }) => !away.some((one) => one.nodeId === nodeId));
   const isCovered = (row: IncidentRow): boolean =>
-    row.members.every((member) => problems.some((problem) => isAbout(problem, member)));
+    row.members.every((member) => problems?.some((problem) => isAbout(problem, member)));
   const rows = incidentRows(others, brakes, nowUnixMs).filter((row) => !isCovered(row));
   if (rows.length + away.length === 0) return null;
   const hidden = rows.slice(ROWS_MAX);
+  // Without the problems, nothing tells a cause from its victims.
+  const title =
+    problems === undefined ? 'Unhealthy members' : problems.length === 0 ? 'Check these first' : 'Also unhealthy';
   return (
-    <Section title={problems.length === 0 ? 'Check these first' : 'Also unhealthy'}>
+    <Section title={title}>
       <ul className={styles.rows}>
         {away.map((one) => (
           <li key={`coordinator ${one.nodeId}`}>
@@ -86,7 +92,7 @@ const awayOf = (group: CoordinatorsView | undefined): CoordinatorsView['coordina
 function sentenceOf({ key, sentence }: IncidentRow, brakes: readonly Brake[], nowUnixMs: number): string {
   const brake = brakes.find(({ zone }) => key === `brake ${zone ?? ''}`);
   if (brake === undefined) return sentence;
-  const [, , howLong = sentence] = brakeSentences(brake, { nowUnixMs, clock: formatClock });
+  const [, , howLong = sentence] = brakeSentences(brake, { nowUnixMs, clock: formatMoment });
   return `${formatCount(brake.nodeIds.length, 'member')} protected. ${howLong}`;
 }
 

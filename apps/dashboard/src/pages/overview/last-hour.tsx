@@ -2,17 +2,19 @@
 import type { ClusterHistory } from '@muster/contracts';
 import { formatCount } from '@muster/explain';
 import { memo, type ReactNode } from 'react';
-import { useAnswer } from '../../data/hooks.js';
+import { useRead } from '../../data/reads.js';
 import { formatMinute } from '../../parts/time.js';
 import styles from './last-hour.module.css';
 
-const EVERY_MS = 20_000;
 const HEIGHT = 44;
 /** Minimum scale of the strip, so that one member is visible and a few do not fill it. */
 const FULL_MIN = 5;
 
 export const LastHour = memo(function LastHour(): ReactNode {
-  const { value } = useAnswer<ClusterHistory>('/cluster/history?minutes=60', EVERY_MS);
+  const { value } = useRead<ClusterHistory>('/cluster/history?minutes=60', {
+    subject: 'the last hour',
+    everyMs: 20_000,
+  });
   // Reserve the space while loading, to avoid a layout shift.
   if (value === undefined) return <div className={styles.place} />;
   const { fromUnixMs, stepMs, notWell, down } = value;

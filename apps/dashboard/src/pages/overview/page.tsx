@@ -1,10 +1,10 @@
 /** The overview page: overall health, the most urgent problems, their age, and the zones and services affected. */
-import type { CoordinatorsView, Problem } from '@muster/contracts';
+import type { ClusterProblems, CoordinatorsView } from '@muster/contracts';
 import { type ReactNode, useMemo, useState } from 'react';
 import { useSearchParams } from 'wouter';
 import { isFiltering, readFilter } from '../../data/filter.js';
-import { useAnswer, useBrakes, useHasQuorum, useIsKnown, useLink, useMembers, useNow } from '../../data/hooks.js';
-import { useProblems } from '../../data/problems.js';
+import { useBrakes, useIsKnown, useLacksQuorum, useLink, useMembers, useNow } from '../../data/hooks.js';
+import { useCoordinators, useProblems } from '../../data/sources.js';
 import { store } from '../../data/store.js';
 import { Counts } from '../../parts/counts.js';
 import { Mixtures } from '../../parts/mixtures.js';
@@ -16,35 +16,19 @@ import { FirstSteps } from './first-steps.js';
 import { hasNoService, headlineOf } from './headline.js';
 import { LastHour } from './last-hour.js';
 import { MemberMap } from './map.js';
-import styles from './page.module.css';
 import { Incidents } from './incidents.js';
 import { Services } from './services.js';
 import { WhatHappened } from './what-happened.js';
 
-const COORDINATORS_EVERY_MS = 5000;
-
 export function OverviewPage(): ReactNode {
   const isKnown = useIsKnown();
   const members = useMembers();
-  return isKnown ? members.length === 0 ? <Empty /> : <Known /> : <Waiting />;
+  if (!isKnown) return <Page title="" headline="Overview" />;
+  return members.length === 0 ? <Empty /> : <Known />;
 }
 
-/** The loading state, which usually ends before it can be read. */
-const Waiting = (): ReactNode => {
-  const link = useLink();
-  // The sign-in dialog covers the page.
-  if (link.state === 'signed-out') return <Page title="" headline="Overview" />;
-  return (
-    <Page
-      title=""
-      headline="Overview"
-      lead={<span className={styles.late}>{link.state === 'lost' && link.why !== null ? link.why : 'Loading…'}</span>}
-    />
-  );
-};
-
 const Empty = (): ReactNode => (
-  <Page {...useHeadline(undefined, useProblems().value?.problems)}>
+  <Page {...useHeadline(undefined, useProblems())}>
     <FirstSteps />
   </Page>
 );
@@ -54,15 +38,18 @@ function Known(): ReactNode {
   const filter = useMemo(() => readFilter(params), [params]);
   const members = useMembers();
   const isNew = hasNoService(members);
-  const hasQuorum = useHasQuorum();
-  const answer = useProblems().value;
+  const hasQuorum = !useLacksQuorum();
+  const answer = useProblems();
   const problems = answer?.problems;
   // Without a quorum no coordinator can be declared DOWN, so nothing may be called well.
-  const folded = useMemo(() => (hasQuorum ? foldedOf(members, problems) : []), [members, problems, hasQuorum]);
+  const folded = useMemo(
+    () => (hasQuorum && problems ? foldedOf(members, problems) : []),
+    [members, problems, hasQuorum],
+  );
   const [isUnfolded, setIsUnfolded] = useState(false);
-  const coordinators = useAnswer<CoordinatorsView>('/cluster/coordinators', COORDINATORS_EVERY_MS).value;
+  const coordinators = useCoordinators();
   return (
-    <Page {...useHeadline(coordinators, problems)} below={<Counts filter={filter} />} picture={<LastHour />}>
+    <Page {...useHeadline(coordinators, answer)} below={<Counts filter={filter} />} picture={<LastHour />}>
       <Columns
         aside={
           <>
@@ -74,7 +61,7 @@ function Known(): ReactNode {
       >
         <Incidents answer={answer} coordinators={coordinators} />
         <Mixtures />
-        <Services problems={problems} folded={folded} isUnfolded={isUnfolded} onUnfold={setIsUnfolded} />
+        {problems && <Services problems={problems} folded={folded} isUnfolded={isUnfolded} onUnfold={setIsUnfolded} />}
         <Section title="Members by service and zone" isQuiet id="map">
           <MemberMap
             filter={isFiltering(filter) ? filter : null}
@@ -89,7 +76,7 @@ function Known(): ReactNode {
 
 function useHeadline(
   group: CoordinatorsView | undefined,
-  problems: readonly Problem[] | undefined,
+  answer: ClusterProblems | undefined,
 ): {
   title: string;
   headline: string;
@@ -99,12 +86,13 @@ function useHeadline(
   const [members, brakes, hasQuorum, link, nowUnixMs] = [
     useMembers(),
     useBrakes(),
-    useHasQuorum(),
+    !useLacksQuorum(),
     useLink(),
     useNow(),
   ];
   const texts = headlineOf({
-    problems,
+    problems: answer?.problems,
+    mutes: answer?.mutes,
     members,
     brakes,
     hasQuorum,

@@ -3,7 +3,7 @@ import type { Problem } from '@muster/contracts';
 import { capital, formatNames } from '@muster/explain';
 import { memo, type ReactNode, useMemo } from 'react';
 import { Link } from 'wouter';
-import { useHasQuorum, useMembers } from '../../data/hooks.js';
+import { useLacksQuorum, useMembers } from '../../data/hooks.js';
 import { serviceLink } from '../../data/links.js';
 import { Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
@@ -11,7 +11,7 @@ import { serviceStatusOf, shownServicesOf } from '../service/status.js';
 import styles from './services.module.css';
 
 interface ServicesProps {
-  readonly problems: readonly Problem[] | undefined;
+  readonly problems: readonly Problem[];
   /** Muster's own services that are well. */
   readonly folded: readonly string[];
   readonly isUnfolded: boolean;
@@ -20,7 +20,7 @@ interface ServicesProps {
 
 export const Services = memo(function Services({ problems, folded, isUnfolded, onUnfold }: ServicesProps): ReactNode {
   const members = useMembers();
-  const title = useHasQuorum() ? 'Services' : 'Services, as last known';
+  const title = useLacksQuorum() ? 'Services, as last known' : 'Services';
   const services = useMemo(() => shownServicesOf(members, problems), [members, problems]);
   const rowsOf = (isFolded: boolean): ReactNode =>
     services
@@ -36,6 +36,7 @@ export const Services = memo(function Services({ problems, folded, isUnfolded, o
               <b>{name}</b>
               <span className={styles.why}>
                 {capital(label)}
+                {service.isCause && ', and the cause'}
                 {isWell ? '' : `: ${reason}`}
               </span>
               <span className={styles.count}>

@@ -12,12 +12,11 @@ import styles from './what-happened.module.css';
 const ROWS = 6;
 /** Number of events to fetch. One row may combine many. */
 const PAST = 60;
-const ALL = {};
 
 export const WhatHappened = memo(function WhatHappened(): ReactNode {
   const live = useLiveChanges();
-  const { events, hasMore } = usePast(ALL, PAST, 0);
-  const rows = useMemo(() => eventRowsOf(live, events, hasMore).slice(0, ROWS), [live, events, hasMore]);
+  const { events, hasMore } = usePast({}, PAST, 0);
+  const rows = useMemo(() => eventRowsOf(live, events ?? [], hasMore).slice(0, ROWS), [live, events, hasMore]);
   if (rows.length === 0) return null;
   return (
     <Section title="Member events" more={<Link href="/events">All events</Link>}>

@@ -13,11 +13,11 @@ import {
 } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link, useSearchParams } from 'wouter';
-import { useEachSecond, useMember } from '../../data/hooks.js';
+import { useEachSecond, useIsKnown, useMember } from '../../data/hooks.js';
 import { memberLink, problemLink } from '../../data/links.js';
-import { shapeOf, useProblems } from '../../data/problems.js';
+import { shapeOf } from '../../data/problems.js';
+import { useProblems } from '../../data/sources.js';
 import { Facts } from '../../parts/facts.js';
-import { FaultLine } from '../../parts/fault.js';
 import { useHasLogs } from '../../parts/logs-link.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { ProblemCharts, useProblemPerformance } from '../../parts/performance/charts.js';
@@ -29,7 +29,6 @@ import { GroupTrends, ServiceTrends } from '../../parts/trends.js';
 import { PAGE } from '../../paths.js';
 import { Callers } from '../service/observed.js';
 import { hasOldFigures } from '../service/status.js';
-import { Muting } from './muting.js';
 import styles from './page.module.css';
 import { Path } from './path.js';
 import { logsOf, placesOf, placesOfKey, type Place } from './places.js';
@@ -43,15 +42,9 @@ import { Summary } from './summary.js';
 export function ProblemPage(): ReactNode {
   const [params] = useSearchParams();
   const [key, opened] = [params.get('key') ?? '', params.get('opened')];
-  const { value, fault, again } = useProblems();
+  const value = useProblems();
   const problem = value && findProblem(value, key, opened === null ? undefined : Number(opened));
-  const faultLine = <FaultLine fault={fault} what="The problems could not be read" />;
-  if (value === undefined)
-    return (
-      <Page title="Problem" headline="Problem">
-        {faultLine}
-      </Page>
-    );
+  if (value === undefined) return <Page title="Problem" headline="Problem" />;
   if (problem === undefined)
     return (
       <Page
@@ -65,6 +58,7 @@ export function ProblemPage(): ReactNode {
               ...(findProblem(value, key) === undefined
                 ? []
                 : [[problemLink(key), `The latest problem of ${key}`] as const]),
+              [`/problems?key=${encodeURIComponent(key)}`, `The past problems of ${key}`],
               ...placesOfKey(key),
             ]}
           />
@@ -72,14 +66,7 @@ export function ProblemPage(): ReactNode {
       </Page>
     );
   return (
-    <Found
-      key={`${problem.key} ${problem.openedAtUnixMs}`}
-      problem={problem}
-      all={value}
-      requestedKey={key}
-      onChange={again}
-    >
-      {faultLine}
+    <Found key={`${problem.key} ${problem.openedAtUnixMs}`} problem={problem} all={value} requestedKey={key}>
       <Related problem={problem} all={value} requestedKey={key} />
     </Found>
   );
@@ -90,11 +77,10 @@ interface FoundProps {
   readonly requestedKey: string;
   readonly problem: Problem;
   readonly all: ClusterProblems;
-  readonly onChange: () => void;
   readonly children: ReactNode;
 }
 
-function Found({ problem, all, requestedKey, onChange, children }: FoundProps): ReactNode {
+function Found({ problem, all, requestedKey, children }: FoundProps): ReactNode {
   const { key, closedAtUnixMs, service, group, kafka } = problem;
   const isDependency = key.startsWith('dependency/');
   const performance = useProblemPerformance(problem);
@@ -102,15 +88,15 @@ function Found({ problem, all, requestedKey, onChange, children }: FoundProps): 
   const { lead, ...heading } = headingOf(problem);
   return (
     <Page {...heading} lead={closedAtUnixMs === undefined ? <StatusLine problem={problem} isMuted={isMuted} /> : lead}>
-      <Columns aside={<Aside problem={problem} all={all} onChange={onChange} />}>
+      <Columns aside={<Aside problem={problem} all={all} />}>
         <div className={styles.first}>
           {children}
           <Summary problem={problem} />
           <div>
-            <ProblemActions problem={problem} all={all} onChange={onChange} />
+            <ProblemActions problem={problem} all={all} />
           </div>
         </div>
-        <ProblemSilences problem={problem} all={all} onChange={onChange} />
+        <ProblemSilences problem={problem} all={all} />
         {performance && <ProblemCharts of={performance} problem={problem} />}
         <Path problem={problem} open={all.problems} requestedKey={requestedKey} />
         <Timeline problem={problem} />
@@ -147,7 +133,7 @@ function Links({ problem, all }: Pick<FoundProps, 'problem' | 'all'>): ReactNode
 }
 
 /** Says why the address led here, and what else is open for its key: "resolved" must not read as an all-clear. */
-function Related({ problem, all, requestedKey }: Omit<FoundProps, 'children' | 'onChange'>): ReactNode {
+function Related({ problem, all, requestedKey }: Omit<FoundProps, 'children'>): ReactNode {
   const isOpen = problem.closedAtUnixMs === undefined;
   const others = all.problems.filter(
     (one) => one !== problem && (one.key === requestedKey || affectedIn(one, requestedKey)),
@@ -161,9 +147,10 @@ function Related({ problem, all, requestedKey }: Omit<FoundProps, 'children' | '
           {isOpen ? 'is' : 'was'} affected by this problem.
         </p>
       )}
-      {others.map(({ key, title }) => (
+      {others.map(({ key, title, openedAtUnixMs }) => (
         <p key={key}>
-          <b>{isOpen ? 'Also affected by' : 'Open now'}:</b> <Link href={problemLink(key)}>{title}</Link>
+          <b>{isOpen ? 'Also affected by' : 'Open now'}:</b>{' '}
+          <Link href={problemLink(key, openedAtUnixMs)}>{title}</Link>
         </p>
       ))}
     </div>
@@ -192,7 +179,7 @@ function StatusLine({ problem, isMuted }: { readonly problem: Problem; readonly 
   );
 }
 
-function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'requestedKey'>): ReactNode {
+function Aside({ problem, all }: Omit<FoundProps, 'children' | 'requestedKey'>): ReactNode {
   const { key, openedAtUnixMs, closedAtUnixMs, partOf, returns } = problem;
   const receivers = all.receivers?.filter(({ name }) => name !== 'alive');
   return (
@@ -227,7 +214,6 @@ function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'reques
               ])}
             />
           )}
-          <Muting problemKey={key} mute={all.mutes.find((one) => hasKey(problem, one.key))} onChange={onChange} />
         </Section>
       )}
       <ClosedProblems title="Past problems" of={all.closed.filter((one) => one.key === key && one !== problem)} />
@@ -249,7 +235,7 @@ const Places = ({ of, children }: { readonly of: readonly Place[]; readonly chil
 function Members({ problem }: { readonly problem: Problem }): ReactNode {
   const { nodeIds, memberCount, closedAtUnixMs, kind } = problem;
   const isExplained = closedAtUnixMs === undefined && memberCount === 1 && (kind === 'stuck' || kind === 'failing');
-  if (nodeIds.length === 0) return null;
+  if (!useIsKnown() || nodeIds.length === 0) return null;
   return (
     <Section title="Members now">
       <ul className={rows.rows}>

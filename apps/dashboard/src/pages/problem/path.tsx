@@ -1,7 +1,6 @@
 /** The path from the cause to those affected: nested lists, drawn as boxes and arrows. */
 import type { Problem } from '@muster/contracts';
-import { affectedName, affectedTree, type Branch, rootOf, type ShownService, withProblems } from '@muster/explain';
-import { servicesOf } from '@muster/membership';
+import { affectedName, affectedTree, type Branch, rootOf, type ShownService } from '@muster/explain';
 import { type ReactNode, useMemo, useState } from 'react';
 import { Link } from 'wouter';
 import { useMembers } from '../../data/hooks.js';
@@ -10,7 +9,7 @@ import { shapeOf } from '../../data/problems.js';
 import { Button } from '../../parts/button.js';
 import { Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
-import { serviceStatusOf } from '../service/status.js';
+import { serviceStatusOf, shownServicesOf } from '../service/status.js';
 import styles from './path.module.css';
 
 /** Longer paths run downwards on every screen. */
@@ -30,7 +29,7 @@ interface PathProps {
 
 export function Path({ problem, open, requestedKey }: PathProps): ReactNode {
   const members = useMembers();
-  const services = useMemo(() => withProblems(servicesOf(members), open), [members, open]);
+  const services = useMemo(() => shownServicesOf(members, open), [members, open]);
   const [root, tree] = [rootOf(problem), affectedTree(problem)];
   if (root === null || tree.length === 0) return null;
   const isOpen = problem.closedAtUnixMs === undefined;

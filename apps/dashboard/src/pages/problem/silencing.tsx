@@ -10,15 +10,15 @@ import { SilenceList } from '../../parts/silences/list.js';
 interface SilencingProps {
   readonly problem: Problem;
   readonly all: ClusterProblems;
-  readonly onChange: () => void;
 }
 
-export function ProblemActions({ problem, all, onChange }: SilencingProps): ReactNode {
+export function ProblemActions({ problem, all }: SilencingProps): ReactNode {
   const { key, service, acknowledged, closedAtUnixMs } = problem;
   const subjectKey = /^(?:service|dependency)\//.test(key) || service === undefined ? key : `service/${service}`;
   const actions: Action[] = [
     { kind: 'expected', label: 'This is expected', problem },
     { kind: 'maintenance', label: 'Maintenance', subjectKey },
+    { kind: 'muted', label: 'Mute', problem },
   ];
   if (closedAtUnixMs === undefined)
     actions.unshift({
@@ -26,14 +26,15 @@ export function ProblemActions({ problem, all, onChange }: SilencingProps): Reac
       label: acknowledged ? 'Take over' : 'Acknowledge',
       problem,
     });
-  return <SilenceActions of={actions} all={all} onChange={onChange} />;
+  return <SilenceActions of={actions} all={all} />;
 }
 
-export function ProblemSilences({ problem, all, onChange }: SilencingProps): ReactNode {
+export function ProblemSilences({ problem, all }: SilencingProps): ReactNode {
   const own = all.silences?.filter(({ id, key = '' }) => hasKey(problem, key) || id === problem.silenced?.id) ?? [];
-  return own.length === 0 ? null : (
+  const mutes = all.mutes.filter(({ key }) => hasKey(problem, key));
+  return own.length + mutes.length === 0 ? null : (
     <Section title="Silences">
-      <SilenceList silences={own} problems={all.problems} onChange={onChange} />
+      <SilenceList silences={own} mutes={mutes} problems={all.problems} />
     </Section>
   );
 }

@@ -1,6 +1,6 @@
 /** The first screen of a problem, below its title: who is affected, what to do, and the details. */
 import type { Affected, Problem } from '@muster/contracts';
-import { affectedName, describeLostWork, formatNames, splitAdvice, symptomTitles } from '@muster/explain';
+import { affectedName, describeLostWork, splitAdvice, symptomTitles } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Command } from './command.js';
 import styles from './summary.module.css';
@@ -16,7 +16,11 @@ export function Summary({ problem }: { readonly problem: Problem }): ReactNode {
     <div className={styles.summary}>
       {lostWork && <Row title="Lost in total">{describeLostWork(lostWork).replace(/^a/, 'A')}.</Row>}
       {impact ? <Row title="Impact">{impact}</Row> : null}
-      {affected.length > 0 && <Row title="Affected">{formatAffected(affected)}</Row>}
+      {affected.length > 0 && (
+        <Row title="Affected">
+          <AffectedList of={affected} />
+        </Row>
+      )}
       {isOpen && advice !== '' && (
         <Row title="What to do">
           {splitAdvice(advice).map((part, at) =>
@@ -62,7 +66,15 @@ const Row = ({ title, children }: { readonly title: string; readonly children: R
 );
 
 /** Those that are critical come first. */
-function formatAffected(affected: readonly Affected[]): string {
+function AffectedList({ of }: { readonly of: readonly Affected[] }): ReactNode {
   const rank = ({ severity }: Affected): number => Number(severity === 'critical');
-  return formatNames(affected.toSorted((a, b) => rank(b) - rank(a)).map(affectedName), NAMED_MAX);
+  const sorted = of.toSorted((a, b) => rank(b) - rank(a));
+  return (
+    <ul>
+      {sorted.slice(0, NAMED_MAX).map((party) => (
+        <li key={party.key}>{[affectedName(party), party.effect || party.evidence].filter(Boolean).join(': ')}</li>
+      ))}
+      {sorted.length > NAMED_MAX && <li>and {sorted.length - NAMED_MAX} more</li>}
+    </ul>
+  );
 }

@@ -1,12 +1,11 @@
 /** The problems of the last 30 days, and their noisiest sources. The address may name one source. */
-import type { PastProblem, Problem, ProblemHistory, ProblemSource } from '@muster/contracts';
+import type { PastProblem, Problem, ProblemHistory } from '@muster/contracts';
 import { formatCount } from '@muster/explain';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import { Link, useSearchParams } from 'wouter';
-import { type Answer, useAnswer } from '../../data/hooks.js';
 import { problemLink } from '../../data/links.js';
+import { type Reading, useRead } from '../../data/reads.js';
 import { Button } from '../../parts/button.js';
-import { FaultLine } from '../../parts/fault.js';
 import { Section } from '../../parts/page.js';
 import rows from '../../parts/problems.module.css';
 import { Shape } from '../../parts/shape.js';
@@ -14,27 +13,27 @@ import { subjectOf } from '../../parts/silences/texts.js';
 import { formatDay, formatDayAndMinute } from '../../parts/time.js';
 import { noiseOf, outcomeOf } from './texts.js';
 
-export const HISTORY = '/cluster/problems/history?days=30&limit=2000';
-export const HISTORY_EVERY_MS = 15_000;
 const ROWS = { first: 10, more: 50 };
 
+/** `key` null: of all sources. */
+const useProblemHistory = (key: string | null): Reading<ProblemHistory> =>
+  useRead(`/cluster/problems/history?days=30&limit=2000${key === null ? '' : `&key=${encodeURIComponent(key)}`}`, {
+    subject: 'the past problems',
+    everyMs: 15_000,
+  });
+
 /** `kept`: the closed problems that still have a page. */
-export function PastProblems({
-  all,
-  kept,
-}: {
-  readonly all: Answer<ProblemHistory>;
-  readonly kept: readonly Problem[];
-}): ReactNode {
+export function PastProblems({ kept }: { readonly kept: readonly Problem[] }): ReactNode {
   const key = useSearchParams()[0].get('key') || null;
-  const ofKey = useAnswer<ProblemHistory>(key && `${HISTORY}&key=${encodeURIComponent(key)}`, HISTORY_EVERY_MS);
+  const { value, again } = useProblemHistory(key);
   const [shownCount, setShownCount] = useState(ROWS.first);
-  const { value, fault } = key === null ? all : ofKey;
+  // A problem that has just closed is listed at once.
+  const lastClosedAtUnixMs = kept[0]?.closedAtUnixMs;
+  useEffect(again, [lastClosedAtUnixMs]);
   const { problems = [], omittedCount = 0 } = value ?? {};
   const title = `Closed${value ? ` since ${formatDay(value.sinceUnixMs)}` : ''}${key === null ? '' : `: only ${subjectOf(key)}`}`;
   return (
     <Section id="closed" title={title} more={key && <Link href="/problems">Show all sources</Link>}>
-      <FaultLine fault={fault} what="The history could not be read" />
       <ul className={rows.rows}>
         {problems.slice(0, shownCount).map((past) => (
           <Row key={`${past.key} ${past.openedAtUnixMs}`} past={past} kept={kept} />
@@ -77,8 +76,9 @@ function Row({ past, kept }: { readonly past: PastProblem; readonly kept: readon
   );
 }
 
-export const Noisiest = ({ of }: { readonly of: readonly ProblemSource[] }): ReactNode =>
-  of.length === 0 ? null : (
+export function Noisiest(): ReactNode {
+  const of = useProblemHistory(null).value?.noisiest ?? [];
+  return of.length === 0 ? null : (
     <Section title="Noisiest sources">
       <ol className={rows.rows}>
         {of.map((source, at) => (
@@ -99,3 +99,4 @@ export const Noisiest = ({ of }: { readonly of: readonly ProblemSource[] }): Rea
       </ol>
     </Section>
   );
+}

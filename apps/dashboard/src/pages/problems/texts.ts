@@ -1,15 +1,14 @@
 /** The sentences of the list of problems. Pure. */
 import type { ClusterProblems, PastProblem, ProblemSource } from '@muster/contracts';
-import { describeLostWork, formatCount, formatSeconds, hasKey, measureLastedMs } from '@muster/explain';
+import { describeLostWork, formatCount, formatSeconds, measureLastedMs } from '@muster/explain';
+import { isHandled } from '../../data/problems.js';
 import { labelOf } from '../../parts/silences/texts.js';
 
 export function headlineOf({ problems, omittedCount, mutes }: ClusterProblems): Record<'headline' | 'rest', string> {
   const count = problems.length + omittedCount;
   if (count === 0) return { headline: 'No problem is open.', rest: '' };
   const headline = `${formatCount(count, 'problem is', 'problems are')} open.`;
-  const handled = problems.filter(
-    (one) => one.silenced ?? one.acknowledged ?? mutes.some(({ key }) => hasKey(one, key)),
-  );
+  const handled = problems.filter((problem) => isHandled(problem, mutes));
   if (handled.length === 0) return { headline, rest: '' };
   if (handled.length < count)
     return { headline, rest: `${formatCount(count - handled.length, 'needs', 'need')} attention.` };

@@ -1,15 +1,13 @@
 /** Rows for the calls that agents count in their processes. */
-import type { CallerFigures, CallTarget, ClusterDependencies, Topology } from '@muster/contracts';
+import type { CallerFigures, CallTarget, Topology } from '@muster/contracts';
 import { aliasSentence, formatCalls, summaryOfHosts } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link, useSearchParams } from 'wouter';
 import { externalHostsOf } from '../../data/external-hosts.js';
-import { useAnswer } from '../../data/hooks.js';
 import { serviceLink, targetLink } from '../../data/links.js';
+import { useDependencies } from '../../data/sources.js';
 import { Section } from '../../parts/page.js';
 import styles from './page.module.css';
-
-const EVERY_MS = 3000;
 
 const Row = ({
   name,
@@ -74,8 +72,7 @@ function ExternalHosts({ of, caller }: { readonly of: readonly CallTarget[]; rea
 }
 
 export function Callers({ targetKey }: { readonly targetKey: string }): ReactNode {
-  const { value } = useAnswer<ClusterDependencies>('/cluster/dependencies', EVERY_MS);
-  const target = value?.dependencies.find(({ key }) => key === targetKey);
+  const target = useDependencies()?.dependencies.find(({ key }) => key === targetKey);
   return target === undefined ? null : (
     <Section title="Callers now">
       <ul className={styles.ties}>

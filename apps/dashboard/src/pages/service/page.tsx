@@ -1,5 +1,5 @@
 /** One service: its state and the reason, performance, members, availability, callers and topics. */
-import type { PerformanceRow, ServiceHistory, Topology } from '@muster/contracts';
+import type { PerformanceRow, ServiceHistory } from '@muster/contracts';
 import {
   asSentence,
   availabilitySentence,
@@ -14,11 +14,11 @@ import {
 import { type ReactNode, useMemo } from 'react';
 import { Link } from 'wouter';
 import { queryFor } from '../../data/filter.js';
-import { useAnswer, useHasQuorum, useIsKnown, useMembers, useNow } from '../../data/hooks.js';
+import { useIsKnown, useMembers, useNow } from '../../data/hooks.js';
 import { memberLink } from '../../data/links.js';
-import { useProblems } from '../../data/problems.js';
+import { useRead } from '../../data/reads.js';
+import { useProblems, useTopology } from '../../data/sources.js';
 import type { Member } from '../../live/brief-message.js';
-import { FaultLine } from '../../parts/fault.js';
 import { LogsLink } from '../../parts/logs-link.js';
 import { Mixtures } from '../../parts/mixtures.js';
 import { Columns, Page, Section } from '../../parts/page.js';
@@ -31,21 +31,21 @@ import rows from '../overview/services.module.css';
 import { calledByRows, callsRows } from './observed.js';
 import styles from './page.module.css';
 import { leadOf, serviceStatusOf, shownServicesOf } from './status.js';
-import { CallRow, CallsNote, ReadRow, ReadsNote, TOPOLOGY } from './ties.js';
+import { CallRow, CallsNote, ReadRow, ReadsNote } from './ties.js';
 
 /** Members beyond these are listed only if they are not healthy, and at most `UNWELL_MAX` of those. */
 const HEALTHY_MAX = 8;
 const UNWELL_MAX = 50;
-const HISTORY_EVERY_MS = 30_000;
+const HISTORY = { subject: 'the availability', everyMs: 30_000, absentAt: [400, 404] };
 
 interface Named {
   readonly name: string;
 }
 
 export function ServicePage({ name }: Named): ReactNode {
-  const [all, isKnown, hasQuorum] = [useMembers(), useIsKnown(), useHasQuorum()];
+  const [all, isKnown] = [useMembers(), useIsKnown()];
   const members = useMemo(() => all.filter(({ service }) => service === name), [all, name]);
-  const answer = useProblems().value;
+  const answer = useProblems();
   const [service] = useMemo(() => shownServicesOf(members, answer?.problems), [members, answer]);
   const hasStorage = useHasStorage() && all.length > 0;
   const performance = usePerformance(`service/${name}`);
@@ -53,13 +53,16 @@ export function ServicePage({ name }: Named): ReactNode {
     some?.filter((one) => concerns(one, name) && one.partOf === undefined),
   );
   if (!isKnown) return <Page title={name} headline={name} />;
-  const lead = leadOf(service, open);
+  const heading = {
+    headline: `${name} ${service === undefined ? 'has' : 'is'} ${serviceStatusOf(service)[1]}.`,
+    rest: service?.faultyCount ? `${service.servingCount} of ${service.expectedCount} serving.` : '',
+    lead: leadOf(service, open),
+  };
   return (
     <Page
       title={name}
-      headline={`${name} ${service === undefined ? 'has' : 'is'} ${serviceStatusOf(service)[1]}.`}
-      rest={service?.faultyCount ? `${service.servingCount} of ${service.expectedCount} serving.` : ''}
-      lead={hasQuorum ? lead : `${lead} This is the last known state: the cluster cannot confirm it now.`}
+      // Members alone do not say whether a service is well, or whose fault it is.
+      {...(answer === undefined ? { headline: name } : heading)}
       below={
         <p className={styles.links}>
           <LogsLink to={{ service: name }}>Logs</LogsLink>
@@ -71,21 +74,21 @@ export function ServicePage({ name }: Named): ReactNode {
       <Columns
         aside={
           <>
-            <PerformanceNotes of={performance.value}>
+            <PerformanceNotes of={performance}>
               <ClosedProblems title="Earlier problems" of={closed} />
             </PerformanceNotes>
-            <Ties name={name} charted={performance.value?.calls} />
+            <Ties name={name} charted={performance?.calls} />
             {hasStorage ? <Availability name={name} /> : null}
           </>
         }
       >
         <Problems answer={answer} service={name} />
         <Mixtures service={name} />
-        <PerformanceSections answer={performance} problems={[...open, ...closed]} />
+        <PerformanceSections of={performance} problems={[...open, ...closed]} />
         {service === undefined ? null : (
           <>
             <Members name={name} members={members} />
-            <ServiceTrends name={name} isBrief={Boolean(performance.value?.rows.length)} />
+            <ServiceTrends name={name} isBrief={Boolean(performance?.rows.length)} />
           </>
         )}
       </Columns>
@@ -131,8 +134,8 @@ function Members({ name, members }: Named & { readonly members: readonly Member[
 }
 
 function Ties({ name, charted }: Named & { readonly charted: readonly PerformanceRow[] | undefined }): ReactNode {
-  const { value, fault } = useAnswer<Topology>(...TOPOLOGY);
-  if (value === undefined) return <FaultLine fault={fault} what="Routes, callers and topics could not be read" />;
+  const value = useTopology();
+  if (value === undefined) return null;
   const calls = [
     ...callsRows(value, name, charted),
     ...value.calls
@@ -141,7 +144,6 @@ function Ties({ name, charted }: Named & { readonly charted: readonly Performanc
   ];
   return (
     <>
-      <FaultLine fault={fault} what="Routes, callers and topics may be out of date" />
       <List title="Routes at the gateway">
         {value.routes
           .filter(({ service }) => service === name)
@@ -195,7 +197,7 @@ const List = ({
 
 function Availability({ name }: Named): ReactNode {
   const path = `/cluster/history/services/${encodeURIComponent(name)}?from=24h&limit=0`;
-  const { value, fault } = useAnswer<ServiceHistory>(path, HISTORY_EVERY_MS);
+  const { value, isAbsent } = useRead<ServiceHistory>(path, HISTORY);
   const unknown = value && unknownSentence([value]);
   return (
     <Section
@@ -208,13 +210,7 @@ function Availability({ name }: Named): ReactNode {
         </p>
       )}
       {unknown ? <p className={styles.note}>{unknown}</p> : null}
-      {fault === null ? null : (
-        <p className={styles.none}>
-          {[400, 404].includes(fault.statusCode)
-            ? 'Nothing is stored about it yet.'
-            : `The history cannot be read: ${fault.message}.`}
-        </p>
-      )}
+      {isAbsent && <p className={styles.none}>Nothing is stored about it yet.</p>}
     </Section>
   );
 }

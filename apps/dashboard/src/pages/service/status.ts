@@ -16,7 +16,7 @@ import type { Member } from '../../live/brief-message.js';
 /** Undefined stands for a service that is named somewhere, and has no member. */
 export function serviceStatusOf(service: ShownService | undefined): readonly [shape: State, label: string] {
   if (service === undefined) return ['left', 'no members'];
-  if (service.trouble === 'down') return ['down', 'down'];
+  if (service.trouble === 'down' || service.trouble === 'failing') return ['down', service.trouble];
   if (isStopped(service)) return ['left', 'stopped'];
   if (service.trouble !== undefined)
     return [service.trouble === 'recovering' ? 'joining' : 'degraded', service.trouble];
@@ -46,7 +46,7 @@ export function shownServicesOf(members: readonly Member[], problems: readonly P
     ...service,
     reason: rewordStored(service.reason.replace(EXAMPLE, '')),
   }));
-  return withProblems(services, problems);
+  return withProblems(services, problems, members);
 }
 
 /** Says why a service is in its state. Empty if that would only repeat the title of a problem, which follows. */

@@ -8,8 +8,6 @@ import { Shape } from '../../parts/shape.js';
 import { GROUP_STATUSES } from '../consumers/texts.js';
 import styles from './page.module.css';
 
-export const TOPOLOGY = ['/cluster/topology', 10_000] as const;
-
 const EVIDENCE: Readonly<Record<string, string>> = {
   token: 'caller known by token',
   address: 'caller known by address',

@@ -56,7 +56,8 @@ export function graphOf(
   const isShown = (name: string): boolean => !hidden.includes(name);
   const addService = (name: string): void => {
     const service = services.find((one) => one.name === name);
-    const [shape, label] = serviceStatusOf(service);
+    const [shape, state] = serviceStatusOf(service);
+    const label = service?.isCause ? `cause: ${state}` : state;
     const note = service?.expectedCount ? `${label}, ${service.servingCount} of ${service.expectedCount}` : label;
     boxes.set(name, { kind: 'service', name, href: serviceLink(name), shape, note });
   };

@@ -1,19 +1,18 @@
 /** Services, calls and topics: as a picture where it stays legible, and always as a list. */
-import type { CallTarget, Topology } from '@muster/contracts';
-import { formatCount, withProblems } from '@muster/explain';
-import { listTakenNames, servicesOf } from '@muster/membership';
+import type { CallTarget, Problem, Topology } from '@muster/contracts';
+import { formatCount } from '@muster/explain';
+import { listTakenNames } from '@muster/membership';
 import { type ReactNode, useMemo, useState } from 'react';
 import { ownDependenciesOf } from '../../data/external-hosts.js';
-import { useAnswer, useHasQuorum, useIsKnown, useMembers } from '../../data/hooks.js';
-import { useProblems } from '../../data/problems.js';
+import { useIsKnown, useMembers } from '../../data/hooks.js';
+import { useProblems, useTopology } from '../../data/sources.js';
 import { Button } from '../../parts/button.js';
-import { FaultLine } from '../../parts/fault.js';
 import { Page, Section } from '../../parts/page.js';
 import { useMedia } from '../../parts/use-media.js';
 import { calledByRows, callerRows, callsRows } from '../service/observed.js';
 import ties from '../service/page.module.css';
-import { foldedOf } from '../service/status.js';
-import { CallRow, CallsNote, ReadRow, ReadsNote, TOPOLOGY } from '../service/ties.js';
+import { foldedOf, shownServicesOf } from '../service/status.js';
+import { CallRow, CallsNote, ReadRow, ReadsNote } from '../service/ties.js';
 import { type Box, dependencyBox, graphOf } from './graph.js';
 import { layoutOf } from './layout.js';
 import styles from './page.module.css';
@@ -24,25 +23,26 @@ const LINES_MAX = 60;
 const WIDTH_MAX = 1600;
 
 export function TopologyPage(): ReactNode {
-  const { value, fault } = useAnswer<Topology>(...TOPOLOGY);
-  const faultLine = <FaultLine fault={fault} what="The topology could not be read" />;
-  return useIsKnown() && value !== undefined ? (
-    <Known topology={value}>{faultLine}</Known>
+  const [isKnown, topology, problems] = [useIsKnown(), useTopology(), useProblems()?.problems];
+  return isKnown && topology && problems ? (
+    <Known {...{ topology, problems }} />
   ) : (
-    <Page title="Topology" headline="Topology">
-      {faultLine}
-    </Page>
+    <Page title="Topology" headline="Topology" />
   );
 }
 
-function Known({ topology, children }: { readonly topology: Topology; readonly children: ReactNode }): ReactNode {
+function Known({
+  topology,
+  problems,
+}: {
+  readonly topology: Topology;
+  readonly problems: readonly Problem[];
+}): ReactNode {
   const members = useMembers();
-  const problems = useProblems().value?.problems;
-  const doubt = useHasQuorum() ? '' : ' The states are the last known: the cluster cannot confirm them now.';
   const [isUnfolded, setIsUnfolded] = useState(false);
   const { folded, graph, layout } = useMemo(() => {
     const own = foldedOf(members, problems);
-    const services = withProblems(servicesOf(members), problems ?? []);
+    const services = shownServicesOf(members, problems);
     const shown = graphOf(topology, services, isUnfolded ? [] : own, problems, listTakenNames(members));
     const lines = shown.lines.length > LINES_MAX ? [] : shown.lines;
     return { folded: own, graph: shown, layout: layoutOf(lines, (id) => shown.boxes.get(id)?.kind === 'topic') };
@@ -58,14 +58,13 @@ function Known({ topology, children }: { readonly topology: Topology; readonly c
       title="Topology"
       headline={`${formatCount(services.length, 'service')}.`}
       rest={troubled === 0 ? '' : `${formatCount(troubled, 'has', 'have')} problems.`}
-      lead={`Who calls whom and who reads which topic, as far as Muster sees it.${doubt}`}
+      lead="Who calls whom and who reads which topic, as far as Muster sees it."
       actions={
         folded.length === 0 ? undefined : (
           <Button onClick={() => setIsUnfolded(!isUnfolded)}>{isUnfolded ? 'Hide' : 'Show'} Muster’s own</Button>
         )
       }
     >
-      {children}
       <div className={styles.body}>
         <div>
           {isDrawn ? <Picture graph={graph} layout={layout} /> : null}

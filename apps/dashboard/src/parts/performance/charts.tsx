@@ -2,16 +2,15 @@
 import type { Performance, Problem } from '@muster/contracts';
 import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
-import { useAnswer } from '../../data/hooks.js';
 import { subjectLink } from '../../data/links.js';
+import { useRead } from '../../data/reads.js';
+import { NO_SUCH_ROUTE } from '../../data/sources.js';
 import { Section } from '../page.js';
-import { formatClock, formatDayAndMinute, formatMinute } from '../time.js';
+import { formatClock, formatDay, formatDayAndMinute, formatMinute, isToday } from '../time.js';
 import { TrendPlot } from '../trend-plot.js';
 import { firstStepOf, type Plot } from '../trend-plots.js';
 import styles from '../trends.module.css';
 import { hasFigures, leadPlotsOf, performanceMarksOf } from './plots.js';
-
-const EVERY_MS = 10_000;
 
 interface ChartsProps {
   readonly of: Performance;
@@ -38,7 +37,6 @@ export function Charts({
   const timeOf = (step: number): number => fromUnixMs + step * stepMs;
   const cursor =
     cursorUnixMs === null ? null : Math.max(first, Math.min(last, Math.round((cursorUnixMs - fromUnixMs) / stepMs)));
-  const isToday = (unixMs: number): boolean => new Date(unixMs).toDateString() === new Date().toDateString();
   const formatTime = (unixMs: number): string =>
     (isToday(unixMs) ? (stepMs < 60_000 ? formatClock : formatMinute) : formatDayAndMinute)(unixMs);
   return (
@@ -56,9 +54,9 @@ export function Charts({
 }
 
 export function useProblemPerformance({ key, openedAtUnixMs }: Problem): Performance | undefined {
-  const { value } = useAnswer<Performance>(
+  const { value } = useRead<Performance>(
     `/cluster/performance?${new URLSearchParams({ key, opened: String(openedAtUnixMs) })}`,
-    EVERY_MS,
+    { subject: 'the charts', everyMs: 10_000, absentAt: NO_SUCH_ROUTE },
   );
   return value && hasFigures(value) ? value : undefined;
 }
@@ -72,10 +70,12 @@ export function ProblemCharts({ of, problem }: { readonly of: Performance; reado
   const plots = leadPlotsOf(of, problem);
   const first = Math.max(0, firstStepOf(plots, performanceMarksOf(of, [problem]), of.lines.p50Ms.length));
   const subject = total.name === name ? name : `${name}: ${total.name}`;
-  const start = formatDayAndMinute(fromUnixMs + first * of.stepMs);
+  const startUnixMs = fromUnixMs + first * of.stepMs;
+  const start = formatDayAndMinute(startUnixMs);
+  const end = (formatDay(startUnixMs) === formatDay(untilUnixMs) ? formatMinute : formatDayAndMinute)(untilUnixMs);
   return (
     <Section
-      title={`${subject}, ${isOpen ? `since ${start}` : `${start} to ${formatMinute(untilUnixMs)}`}`}
+      title={`${subject}, ${isOpen ? `since ${start}` : `${start} to ${end}`}`}
       more={<Link href={subjectLink(key, range)}>All charts</Link>}
     >
       <Charts of={of} plots={plots} problems={[problem]} first={first} isLead hidesFigures={isOpen} />

@@ -3,16 +3,18 @@ import type { Performance, Problem } from '@muster/contracts';
 import {
   formatNames,
   formatSeconds,
+  listUnsentOperations,
   minutesOfInterest,
   PERFORMANCE_MINUTES,
   rolloutSentencesOf,
 } from '@muster/explain';
-import { type ReactNode, useState } from 'react';
+import type { ReactNode } from 'react';
 import { Link, useLocation, useSearchParams } from 'wouter';
 import { withParam } from '../../data/filter.js';
-import { type Answer, useAnswer, useEachSecond } from '../../data/hooks.js';
+import { useEachSecond } from '../../data/hooks.js';
 import { subjectLink } from '../../data/links.js';
-import { FaultLine } from '../fault.js';
+import { useRead } from '../../data/reads.js';
+import { NO_SUCH_ROUTE } from '../../data/sources.js';
 import { Section } from '../page.js';
 import { Shape } from '../shape.js';
 import { formatDayAndMinute, Moment } from '../time.js';
@@ -36,7 +38,7 @@ const only = (params: URLSearchParams, ...names: string[]): URLSearchParams =>
 const minutesIn = (params: URLSearchParams): number => Number(params.get('minutes')) || PERFORMANCE_MINUTES;
 
 /** The last answer stays while that for another range or row is on its way. */
-export function usePerformance(key: string | null, ownMinutes?: number): Answer<Performance> {
+export function usePerformance(key: string | null, ownMinutes?: number): Performance | undefined {
   const [params] = useSearchParams();
   const minutes = ownMinutes ?? minutesIn(params);
   const query = new URLSearchParams([
@@ -44,29 +46,23 @@ export function usePerformance(key: string | null, ownMinutes?: number): Answer<
     ['minutes', String(minutes)],
     ...only(params, 'until', 'row'),
   ]);
-  const answer = useAnswer<Performance>(key && `/cluster/performance?${query}`, minutes > 60 ? 20_000 : 5000);
-  const [last, setLast] = useState(answer.value);
-  if (answer.value !== undefined && answer.value !== last) setLast(answer.value);
-  return { ...answer, value: answer.value ?? (last?.key === key ? last : undefined) };
+  return useRead<Performance>(key && `/cluster/performance?${query}`, {
+    subject: 'the charts',
+    everyMs: minutes > 60 ? 20_000 : 5000,
+    absentAt: NO_SUCH_ROUTE,
+    series: `performance ${key}`,
+  }).value;
 }
 
 export function PerformanceSections({
-  answer,
+  of: value,
   problems,
 }: {
-  readonly answer: Answer<Performance>;
+  readonly of: Performance | undefined;
   readonly problems: readonly Problem[];
 }): ReactNode {
   const [[params], [path]] = [useSearchParams(), useLocation()];
-  const { value, fault } = answer;
-  // A cluster without coordinators has no figures.
-  const faultLine = (
-    <FaultLine
-      fault={[404, 409].includes(fault?.statusCode ?? 0) ? null : fault}
-      what="The response times could not be read"
-    />
-  );
-  if (value === undefined) return faultLine;
+  if (value === undefined) return null;
   const [row, minutes, isPast] = [params.get('row'), minutesIn(params), params.has('until')];
   const withRow = (name: string): string => `${path}?${withParam(params, 'row', name)}`;
   const covered = coveredMinutesOf(value, minutes);
@@ -91,14 +87,14 @@ export function PerformanceSections({
         title={isPast ? `${span} until ${formatDayAndMinute(value.untilUnixMs)}` : `The last ${span}`}
         more={ranges}
       >
-        {faultLine}
+        {value.uncounted && <p className={styles.uncounted}>{value.uncounted}</p>}
         {row === null ? null : (
           <p className={styles.chosen}>
             Only <b>{row}</b>. <Link href={withRow('')}>Show all</Link>
           </p>
         )}
         {covered < minutes && covered >= 60 && <p className={styles.chosen}>Nothing older is recorded.</p>}
-        {!hasFigures(value) ? <p className={styles.quiet}>No traffic was reported in this period.</p> : null}
+        {hasFigures(value) ? null : <p className={styles.quiet}>No traffic was reported in this period.</p>}
         <Charts of={value} plots={performancePlotsOf(value)} problems={problems} />
       </Section>
       <Tables of={value} problems={problems} withRow={withRow} />
@@ -119,8 +115,12 @@ function Tables({
   const [params] = useSearchParams();
   const range = only(params, 'minutes', 'until');
   const minutes = useEachSecond((nowUnixMs) => minutesOfInterest(problems, nowUnixMs));
-  const recent = usePerformance(range.size === 0 && minutes < PERFORMANCE_MINUTES ? of.key : null, minutes).value;
+  const recent = usePerformance(range.size === 0 && minutes < PERFORMANCE_MINUTES ? of.key : null, minutes);
   const [{ rows, calls, operations }, span] = recent?.rows.length ? [recent, `, last ${minutes} min`] : [of, ''];
+  // While a server is away no operation is sent, so the earlier ones are listed.
+  const source = recent?.rows.length && recent.operations ? recent : of;
+  const listed = source.operations;
+  const unsent = listUnsentOperations([...source.rows, ...source.calls], listed ?? []);
   return (
     <>
       <Rows
@@ -137,7 +137,7 @@ function Tables({
         operations={operations}
         hrefOf={({ key }) => key && subjectLink(key, String(range))}
       />
-      {operations && <Operations title={`Operations${span}`} rows={operations} />}
+      {listed && <Operations title={`Operations${operations ? span : ''}`} rows={[...unsent, ...listed]} />}
     </>
   );
 }

@@ -58,3 +58,15 @@ test.each([
 ])('the heading names the period of an answer that %s', (_, requested, untilUnixMs, minutes) =>
   expect(coveredMinutesOf({ fromUnixMs: 0, untilUnixMs, stepMs: 15_000 } as Performance, requested)).toBe(minutes),
 );
+
+test('no average lies above the highest value, although the totals have steps that the lines lack', () => {
+  const plots = performancePlotsOf({
+    key: 'service/orders',
+    lines: { p50Ms: [], p95Ms: [], perSecond: [2, 4, null], failedShare: [0, 0.1, null] },
+    total: { count: 100, failed: 30, perSecond: 9, parts: [] },
+  } as unknown as Performance);
+  expect(plots.map(({ kind, level }) => [kind, level?.value])).toEqual([
+    ['rate', 3],
+    ['failed', undefined],
+  ]);
+});

@@ -16,7 +16,11 @@ export const hasFigures = ({ total, lines }: Performance): boolean =>
 /** Those that have readings. */
 export function performancePlotsOf(answer: Performance): Plot[] {
   const { lines, total } = answer;
-  const { usual, perSecond } = total;
+  const { usual } = total;
+  // The totals include the latest steps, which the lines still lack, so an average of them could exceed the line.
+  const rates = lines.perSecond.filter((rate) => rate !== null);
+  const perSecond = rates.reduce((sum, rate) => sum + rate, 0) / rates.length;
+  const isShareDrawn = lines.failedShare.some((share) => share !== null && share >= total.failed / total.count);
   const time = { format: formatMs, formatTop: formatLatency, topMin: 2 };
   const layers = [
     { name: 'calls', values: lines.callsMs },
@@ -56,9 +60,10 @@ export function performancePlotsOf(answer: Performance): Plot[] {
       format: formatPercent,
       topMin: 0.05,
       // The totals of calls may not have the latest failures yet.
-      ...(!isOfCalls(answer) && {
-        level: { value: total.failed / total.count, text: `on average ${formatFailedShare(total)}` },
-      }),
+      ...(!isOfCalls(answer) &&
+        isShareDrawn && {
+          level: { value: total.failed / total.count, text: `on average ${formatFailedShare(total)}` },
+        }),
     },
     ...statusPlotsOf(answer),
     {
@@ -96,7 +101,7 @@ function statusPlotsOf({ lines }: Performance): Plot[] {
 /** Up to two plots that show the problem. A line that looks healthy would contradict it, so most must have risen. */
 export function leadPlotsOf(
   answer: Performance,
-  { fault = '', openedAtUnixMs }: Pick<Problem, 'fault' | 'openedAtUnixMs'>,
+  { fault = '', openedAtUnixMs, downCount }: Pick<Problem, 'fault' | 'openedAtUnixMs' | 'downCount'>,
 ): Plot[] {
   // An average over the time before and during the problem would be a second, lower figure for the same failure.
   const plots = performancePlotsOf(answer).map((plot) =>
@@ -107,6 +112,8 @@ export function leadPlotsOf(
   const all = (...kinds: PlotKind[]): Plot[] => kinds.flatMap((kind) => plots.filter((one) => one.kind === kind));
   const risen = (...kinds: PlotKind[]): Plot[] => all(...kinds).filter((one) => hasRisen(one, step));
   if (fault === 'no-traffic') return all('rate');
+  // Lost members report no failures, so those of their service are its usual ones unless they have risen.
+  if (downCount !== undefined && !isOfCalls(answer)) return [...all('rate'), ...risen('failed')];
   if (fault === 'rejected') return all('statuses', 'rate');
   if (fault === 'slow-traffic') return all('rate', 'tail');
   if (fault.startsWith('slow'))

@@ -1,8 +1,8 @@
 /** Buttons for operators, each of which opens the form of a silence. */
-import type { ClusterProblems, SilenceResult } from '@muster/contracts';
+import type { ClusterProblems, MuteResult, SilenceResult } from '@muster/contracts';
 import { listReceiverNames } from '@muster/explain';
 import { type ComponentType, lazy, type ReactNode, Suspense, useRef, useState } from 'react';
-import { useHasQuorum } from '../../data/hooks.js';
+import { useLacksQuorum } from '../../data/hooks.js';
 import { useSession } from '../../data/session.js';
 import { signInLink } from '../../paths.js';
 import { Button } from '../button.js';
@@ -25,17 +25,19 @@ const Form = lazy<ComponentType<FormProps>>(async () => ({
 
 interface ActionsProps {
   readonly of: readonly Action[];
-  readonly all: ClusterProblems | undefined;
-  readonly onChange: () => void;
+  readonly all: ClusterProblems;
 }
 
-export function SilenceActions({ of, all, onChange }: ActionsProps): ReactNode {
-  const [session, hasQuorum] = [useSession(), useHasQuorum()];
+export function SilenceActions({ of, all }: ActionsProps): ReactNode {
+  const [session, lacksQuorum] = [useSession(), useLacksQuorum()];
   const [kind, setKind] = useState<Action['kind'] | null>(null);
-  const [result, setResult] = useState<SilenceResult | undefined>();
+  const [result, setResult] = useState<SilenceResult | MuteResult | undefined>();
   const buttons = useRef<HTMLDivElement>(null);
-  // A cluster without coordinators has no silences.
-  if (all?.silences === undefined) return null;
+  // A gateway that answers alone knows no receivers, and can mute nothing. Coordinators up to release 1.2 have only mutes.
+  const offered = of.filter((action) =>
+    action.kind === 'muted' ? all.receivers !== null : all.silences !== undefined,
+  );
+  if (offered.length === 0) return null;
   if (session === null)
     return (
       <p className={styles.quiet}>
@@ -44,20 +46,18 @@ export function SilenceActions({ of, all, onChange }: ActionsProps): ReactNode {
     );
   if (session?.role !== 'operator') return null;
   const chosen = of.find((one) => one.kind === kind);
-  const isStillListed = all.silences.some(({ id }) => id === result?.silence.id);
-  function close(saved?: SilenceResult): void {
+  function close(saved?: SilenceResult | MuteResult): void {
     setResult(saved);
     setKind(null);
     buttons.current?.focus();
-    onChange();
   }
   return (
     <>
       <div className={styles.buttons} ref={buttons} tabIndex={-1}>
-        {of.map((one) => (
+        {offered.map((one) => (
           <Button
             key={one.kind}
-            disabled={!hasQuorum}
+            disabled={lacksQuorum}
             aria-expanded={one === chosen}
             onClick={() => setKind(one === chosen ? null : one.kind)}
           >
@@ -69,7 +69,7 @@ export function SilenceActions({ of, all, onChange }: ActionsProps): ReactNode {
         {chosen && <Form key={chosen.kind} of={chosen} receivers={listReceiverNames(all)} onClose={close} />}
       </Suspense>
       <p className={styles.consequences} aria-live="polite">
-        {result && isStillListed && !chosen ? describeConsequences(result, formatZonedMinute) : ''}
+        {result && !chosen ? describeConsequences(result, all, formatZonedMinute) : ''}
       </p>
     </>
   );

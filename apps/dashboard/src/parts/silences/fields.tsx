@@ -1,7 +1,8 @@
 /** The fields of each kind of silence. `request.ts` reads them by their names. */
-import type { ClusterDependencies, Problem } from '@muster/contracts';
+import type { Problem } from '@muster/contracts';
 import { type ReactNode, useState } from 'react';
-import { useAnswer, useMembers } from '../../data/hooks.js';
+import { useMembers } from '../../data/hooks.js';
+import { useDependencies } from '../../data/sources.js';
 import { Field, Select } from '../button.js';
 import styles from './silences.module.css';
 import { subjectOf } from './texts.js';
@@ -14,12 +15,15 @@ const EXPECTED_MINUTES = Object.entries({
   10_080: 'At most 1 week',
   43_200: 'At most 30 days',
 });
+const MUTE_MINUTES = Object.entries({ 60: '1 hour', 1440: '1 day', 10_080: '1 week' });
 const MAINTENANCE_MINUTES_MAX = 30 * 24 * 60;
 const HOSTS = 'a pattern of hosts';
 
 export const KeyField = ({ of }: { readonly of: Problem }): ReactNode => (
   <input type="hidden" name="key" value={of.key} />
 );
+
+export const MuteFields = (): ReactNode => <Select label="For how long" name="minutes" options={MUTE_MINUTES} />;
 
 /** Without a problem, for a pattern of hosts. */
 export function ExpectedFields({ of }: { readonly of?: Problem }): ReactNode {
@@ -52,7 +56,7 @@ export function ExpectedFields({ of }: { readonly of?: Problem }): ReactNode {
 export function MaintenanceFields({ subjectKey = '' }: { readonly subjectKey?: string }): ReactNode {
   const [when, setWhen] = useState('now');
   const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
-  const dependencies = useAnswer<ClusterDependencies>('/cluster/dependencies').value?.dependencies ?? [];
+  const dependencies = useDependencies()?.dependencies ?? [];
   const subjects = new Map([
     [subjectKey, subjectOf(subjectKey) || 'Choose…'],
     ...dependencies.filter(({ externalOf }) => externalOf === undefined).map(({ key, name }) => [key, name] as const),

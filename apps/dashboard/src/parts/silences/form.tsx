@@ -1,19 +1,19 @@
-/** The form that begins a silence. Only operators open it, so it is loaded on demand. */
-import type { Problem, SilenceRequest, SilenceResult } from '@muster/contracts';
+/** The form that begins a silence or a mute. Only operators open it, so it is loaded on demand. */
+import type { MuteResult, Problem, SilenceRequest, SilenceResult } from '@muster/contracts';
 import { describeAcknowledgement } from '@muster/explain';
-import { type ReactNode, useEffect, useRef, useState } from 'react';
-import type { Fault } from '../../data/requests.js';
-import { silence, useSession } from '../../data/session.js';
+import { type ReactNode, useEffect, useRef } from 'react';
+import { act, useAction } from '../../data/actions.js';
+import { useSession } from '../../data/session.js';
 import { Button, Field } from '../button.js';
-import { FaultLine } from '../fault.js';
-import { ExpectedFields, KeyField, MaintenanceFields } from './fields.js';
+import { OutcomeLine } from '../outcome.js';
+import { ExpectedFields, KeyField, MaintenanceFields, MuteFields } from './fields.js';
 import { requestOf } from './request.js';
 import styles from './silences.module.css';
 
 export interface Action {
-  readonly kind: SilenceRequest['kind'];
+  readonly kind: SilenceRequest['kind'] | 'muted';
   readonly label: string;
-  /** The problem that is acknowledged or expected. Without one, a pattern of hosts is expected. */
+  /** The problem that is acknowledged, expected or muted. Without one, a pattern of hosts is expected. */
   readonly problem?: Problem;
   /** The key that the form of a maintenance proposes. */
   readonly subjectKey?: string;
@@ -26,27 +26,25 @@ const TEXTS: Readonly<Record<Action['kind'], readonly [effect: string, submit: s
     'During maintenance, no message is sent about the service or dependency, or the problems that it causes. What is still broken afterwards is sent.',
     'Save the maintenance',
   ],
+  muted: ['A mute hides every problem with this key, even an outage.', 'Mute'],
 };
 
 export interface FormProps {
   readonly of: Action;
   readonly receivers: readonly string[];
-  readonly onClose: (saved?: SilenceResult) => void;
+  readonly onClose: (saved?: SilenceResult | MuteResult) => void;
 }
 
 export function SilenceForm({ of: { kind, label, problem, subjectKey }, receivers, onClose }: FormProps): ReactNode {
-  const [fault, setFault] = useState<Fault | null>(null);
-  const [isSending, setIsSending] = useState(false);
   const isAnonymous = useSession()?.csrfToken === '';
   const form = useRef<HTMLFormElement>(null);
   useEffect(() => form.current?.querySelector<HTMLElement>('label > :is(input, select)')?.focus(), []);
-  async function send(data: FormData): Promise<void> {
-    setIsSending(true);
-    const answer = await silence(requestOf(kind, data));
-    setIsSending(false);
-    if (answer.kind === 'fault') setFault(answer);
-    else onClose(answer.value);
-  }
+  const { run, result, isBusy } = useAction(async (data: FormData) => {
+    const path = `/cluster/problems/${kind === 'muted' ? 'mute' : 'silence'}`;
+    const outcome = await act<SilenceResult | MuteResult>(path, requestOf(kind, data));
+    if (outcome.kind === 'done') onClose(outcome.value);
+    return outcome;
+  });
   const [effect, submit] = TEXTS[kind];
   return (
     <form
@@ -56,26 +54,27 @@ export function SilenceForm({ of: { kind, label, problem, subjectKey }, receiver
       onKeyDown={({ key }) => key === 'Escape' && onClose()}
       onSubmit={(event) => {
         event.preventDefault();
-        void send(new FormData(event.currentTarget));
+        run(new FormData(event.currentTarget));
       }}
     >
       <p>{[...(kind === 'acknowledged' ? describeAcknowledgement(receivers) : []), effect].join(' ')}</p>
-      {kind === 'acknowledged' && problem && <KeyField of={problem} />}
+      {kind !== 'expected' && problem && <KeyField of={problem} />}
       {kind === 'expected' && <ExpectedFields of={problem} />}
+      {kind === 'muted' && <MuteFields />}
       {kind === 'maintenance' && <MaintenanceFields subjectKey={subjectKey} />}
       <Field
         label={kind === 'acknowledged' ? 'Note (optional)' : 'Reason'}
         name="reason"
         maxLength={256}
-        required={kind !== 'acknowledged'}
+        required={kind === 'expected' || kind === 'maintenance'}
       />
       {isAnonymous && <Field label="Your name (optional)" name="by" autoComplete="name" maxLength={64} />}
-      <FaultLine fault={fault} what="Nothing was done" />
+      <OutcomeLine of={result} />
       <div className={styles.buttons}>
-        <Button kind="main" type="submit" disabled={isSending}>
+        <Button kind="main" type="submit" disabled={isBusy}>
           {submit}
         </Button>
-        <Button onClick={() => onClose()}>Cancel</Button>
+        <Button onClick={() => onClose()}>{result?.kind === 'unknown' ? 'Close' : 'Cancel'}</Button>
       </div>
     </form>
   );

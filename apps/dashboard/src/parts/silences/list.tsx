@@ -1,12 +1,12 @@
 /** Silences and mutes, each with who, why, and a button that ends it. */
 import type { Mute, Problem, Silence } from '@muster/contracts';
 import { asSentence } from '@muster/explain';
-import { type ReactNode, useState } from 'react';
-import { useHasQuorum, useNow } from '../../data/hooks.js';
-import type { Answer, Fault } from '../../data/requests.js';
-import { mute, unsilence, useSession } from '../../data/session.js';
+import type { ReactNode } from 'react';
+import { act, useAction } from '../../data/actions.js';
+import { useLacksQuorum, useNow } from '../../data/hooks.js';
+import { useSession } from '../../data/session.js';
 import { Button } from '../button.js';
-import { FaultLine } from '../fault.js';
+import { OutcomeLine } from '../outcome.js';
 import { formatDayAndMinute, formatZonedMinute } from '../time.js';
 import styles from './silences.module.css';
 import { labelOf, noteOf, periodOf, subjectOf } from './texts.js';
@@ -15,17 +15,16 @@ interface ListProps {
   readonly silences: readonly Silence[];
   readonly mutes?: readonly Mute[];
   readonly problems: readonly Problem[];
-  readonly onChange: () => void;
 }
 
-export function SilenceList({ silences, mutes = [], problems, onChange }: ListProps): ReactNode {
+export function SilenceList({ silences, mutes = [], problems }: ListProps): ReactNode {
   const nowUnixMs = useNow();
   const titleOf = ({ id, symptom, hosts, key = '' }: Silence): string =>
     symptom?.title ?? hosts ?? problems.find(({ acknowledged }) => acknowledged?.id === id)?.title ?? subjectOf(key);
   return (
     <ul className={styles.list} aria-live="polite">
       {silences.map((one) => (
-        <Row key={one.id} kind={one.kind} title={titleOf(one)} end={() => unsilence(one.id)} onChange={onChange}>
+        <Row key={one.id} kind={one.kind} title={titleOf(one)} end={['unsilence', { id: one.id }]}>
           <p>{noteOf(one)}</p>
           <small>
             {periodOf(one, nowUnixMs + 1000, formatZonedMinute)} {one.kind === 'recurring' ? 'Last sent' : 'Set'} on{' '}
@@ -34,7 +33,7 @@ export function SilenceList({ silences, mutes = [], problems, onChange }: ListPr
         </Row>
       ))}
       {mutes.map(({ key, reason, untilUnixMs }) => (
-        <Row key={key} kind="muted" title={subjectOf(key)} end={() => mute(key, 0, '')} onChange={onChange}>
+        <Row key={key} kind="muted" title={subjectOf(key)} end={['mute', { key, forMs: 0 }]}>
           <p>{asSentence(reason)}</p>
           <small>All its problems, until {formatZonedMinute(untilUnixMs)}.</small>
         </Row>
@@ -46,28 +45,27 @@ export function SilenceList({ silences, mutes = [], problems, onChange }: ListPr
 interface RowProps {
   readonly kind: string;
   readonly title: string;
-  readonly end: () => Promise<Answer<unknown>>;
-  readonly onChange: () => void;
+  /** The request that ends it. */
+  readonly end: readonly [route: string, body: object];
   readonly children: ReactNode;
 }
 
-function Row({ kind, title, end, onChange, children }: RowProps): ReactNode {
-  const [mayEnd, hasQuorum] = [useSession()?.role === 'operator', useHasQuorum()];
-  const [fault, setFault] = useState<Fault | null>(null);
-  async function send(): Promise<void> {
-    const answer = await end();
-    setFault(answer.kind === 'fault' ? answer : null);
-    onChange();
-  }
+function Row({ kind, title, end: [route, body], children }: RowProps): ReactNode {
+  const [mayEnd, lacksQuorum] = [useSession()?.role === 'operator', useLacksQuorum()];
+  const { run, result, isBusy } = useAction((request: object) => act(`/cluster/problems/${route}`, request));
   return (
     <li>
       <div>
         <b>{title}</b>
         {children}
-        <FaultLine fault={fault} what="Nothing was done" />
+        <OutcomeLine of={result} />
       </div>
       {mayEnd && (
-        <Button disabled={!hasQuorum} aria-label={`End: ${labelOf(kind)}, ${title}`} onClick={() => void send()}>
+        <Button
+          disabled={lacksQuorum || isBusy}
+          aria-label={`End: ${labelOf(kind)}, ${title}`}
+          onClick={() => run(body)}
+        >
           End
         </Button>
       )}

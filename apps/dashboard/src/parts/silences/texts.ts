@@ -1,5 +1,5 @@
 /** Silences in words. Pure. */
-import type { Silence, SilenceNote, SilenceResult } from '@muster/contracts';
+import type { ClusterProblems, MuteResult, Silence, SilenceNote, SilenceResult } from '@muster/contracts';
 import { describeOverlap, describeSentAlerts } from '@muster/explain';
 
 const LABELS: Readonly<Record<string, string>> = {
@@ -18,9 +18,17 @@ export function noteOf({ kind, by, reason }: SilenceNote): string {
   return `${kind === 'expected' ? 'Marked as expected' : labelOf(kind)} by ${by}${reason && `: “${reason}”`}`;
 }
 
-/** What the list of silences does not show of one that has just begun. It is empty if there is nothing. */
-export function describeConsequences(result: SilenceResult, formatTime: (unixMs: number) => string): string {
-  if (result.silence.kind === 'acknowledged') return '';
+/** What the list of silences does not show of one that has just begun. It is empty once that has ended. */
+export function describeConsequences(
+  result: SilenceResult | MuteResult,
+  { silences = [], mutes }: ClusterProblems,
+  formatTime: (unixMs: number) => string,
+): string {
+  if ('mute' in result)
+    return mutes.some(({ key }) => key === result.mute?.key)
+      ? describeSentAlerts(result.notifiedReceivers).join(' ')
+      : '';
+  if (result.silence.kind === 'acknowledged' || !silences.some(({ id }) => id === result.silence.id)) return '';
   return [...describeOverlap(result, formatTime), ...describeSentAlerts(result.notifiedReceivers)].join(' ');
 }
 
