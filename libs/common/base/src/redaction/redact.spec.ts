@@ -58,6 +58,8 @@ test.each([
   ["Duplicate entry 'O'Brien' found", "Duplicate entry '…' found"],
   ['Key (name)=(Ada) already exists', 'Key (name)=(…) already exists'],
   ['answered 500: {"name":"Ada"}', 'answered 500: {…}'],
+  [`Unexpected token 'A', "{"name":Ada}" is not valid JSON`, 'Unexpected token … is not valid JSON'],
+  [`Unexpected token 'A', "{\n "name":Ada, "x"... is not valid JSON`, 'Unexpected token … is not valid JSON'],
   [`Unexpected token 'A', "a":Ada" is not valid JSON`, 'Unexpected token … is not valid JSON'],
   ['no account of ada@example.com', 'no account of …@…'],
   ['refused abcd_efgh_0123456789abcdef and 4111 1111 1111 1111', 'refused … and …'],

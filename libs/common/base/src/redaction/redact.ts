@@ -32,7 +32,6 @@ const RULES: readonly (readonly [RegExp, string])[] = [
   [new RegExp(String.raw`(${SECRET_NAME}["']? ?[:=] ?)(?:"[^"]*"?|'[^']*'?|\S+)`, 'gi'), '$1…'],
   [new RegExp(String.raw`( --?[\w-]{0,30}${SECRET_NAME} | -[pua] | -p| --user )\S+`, 'gi'), '$1…'],
   [/\)=\(.*\)/g, ')=(…)'],
-  [/(?<=token ).*(?= is not valid JSON)/g, '…'],
   [/[«»„“‘].*(?:[«»“”’]|$)/g, '"…"'],
   // Card and phone numbers, whose groups would each pass as a short number.
   [/(?<![\w.:-])\+?\(?\d(?:\)?[ -]?\(?\d){6,}\b(?![.:]\d| (?:ms|milliseconds|bytes)\b)/g, '…'],
@@ -43,6 +42,8 @@ const QUOTATION = /(?<!\w)(["'`]).*?(?:\1(?!\w)|$)/g;
 const COMMAND_LINE = /(Command failed[\w ]{0,30}: \S+) .*/g;
 /** OpenSSL writes `THREAD:error:CODE:LIBRARY:FUNCTION:REASON:FILE:LINE:`, of which only the reason helps. */
 const OPENSSL_ERROR = /(?:\b[\dA-F]{8,20}:)?error:[\dA-F]{8}:[^:\n]{0,60}:\w{0,80}:([\w /-]{1,100})(?::.*)?/g;
+/** V8 quotes a piece of the text that it cannot parse. That piece is removed first, because it would confuse other rules. */
+const QUOTED_JSON = /(?<=token )[^]{0,100}(?= is not valid JSON)/g;
 // oxlint-disable-next-line no-control-regex
 const COLOUR = /\u001B\[[\d;]*[A-Za-z]/g;
 
@@ -62,7 +63,7 @@ export function redact(text: string, evidence: Evidence, lengthMax = LENGTH_DEFA
 
 /** The first step alone. It lets data through that looks like prose, so it is enough only for a name. */
 export function redactByShape(given: string, lengthMax = LENGTH_DEFAULT): string {
-  const line = cut(withoutArguments(given.replaceAll(COLOUR, '')), STATEMENT_MAX)
+  const line = cut(withoutArguments(given.replaceAll(COLOUR, '').replaceAll(QUOTED_JSON, '…')), STATEMENT_MAX)
     .replaceAll(COMMAND_LINE, '$1 …')
     .replaceAll(OPENSSL_ERROR, (_, reason: string) => `SSL error: ${reason.replace('ssl/tls', 'SSL/TLS')}`)
     .replaceAll(/[\s\p{Cc}\p{Cf}]+/gu, ' ')

@@ -39,14 +39,14 @@ const COMMON = `
   a about above accept accepted accepting access accessed accessing account acquired across action active actual add
   added address addresses after again against alert all allow allowed already also always ambiguous an and another
   answer answered any api application applied are aren't arg args as assign assigned at attempt attempted attempting
-  attempts available await bad based be because been before begin beginning being below between bind binding block
+  attempts available await bad based be because been before begin beginning being below between bind binding bit block
   blocked blocks body both bound bounds broken bucket busy but by byte ca cache call called calling calls can can't
   capacity cast cause caused chain change changed channel character characters check checks class clause cleared
   client clients close closed closing code collection column columns command commands complete completed condition
   conflict conflicting conflicts constant constraint consumer contain contains content context controller conversion
   convert converted converting copy correct could couldn't count create created creating current currently data date
   default delete deleted deleting depth destination detail details detected device dict did didn't different divide
-  division do document does doesn't don't down driver drop dropped due during each either element email embedded empty
+  division do document does doesn't don't double down driver drop dropped due during each either element email embedded empty
   enable enabled encountered end ended engine enough ensure entity entries entry environment equal establish
   established establishing even event exchange execute executed executing execution exit exited expect expected
   expecting expire export expression external extra false fault few field fields file files find finished first flag
@@ -62,9 +62,9 @@ const COMMON = `
   options or order other out output outside over owner package packet packets pair parent part partial pass passed
   password path pattern peer pending per perform performed persist pg pipe please pool port position possible prepared
   present previous primary probably problem procedure process processed processing producer progress properties
-  property provide provided provider publish publishers python range rate reach reached read reading ready reason
+  property provide provided provider publish publishers python quoted range rate reach reached read reading ready reason
   receive received receiving record records recovery redirects refer reference regular relation release released
-  remaining remote remove rename reply repository request requested requests require required requires reserved
+  remaining remote remove rename reply repository represent request requested requests require required requires reserved
   resource resources respond responded responding response restart restarting result results return returned role
   rolled root route row rows rule run running same save saved saving schema scope script second seconds secret secure
   security select selection self send sending sent sequence service session set setting settings should side signal
@@ -74,7 +74,7 @@ const COMMON = `
   the then there these they this thread through time times to too topic topics transacting transport tried trigger
   true trusted try trying type types under unique until up update updating upgrade upload usage use used user username
   using valid value values varying version via view views wait waiting want warning was wasn't were when where whether
-  which while with within without won't worker would write writes writing written wrong yet you your zero zone`;
+  which while whitespace with within without won't worker would write writes writing written wrong yet you your zero zone`;
 
 /** The error codes of the system, and those of libraries that look like them. A shape cannot tell them from a name in capitals. */
 const SYSTEM_CODES = `
@@ -92,6 +92,7 @@ const PHRASES: ReadonlySet<string> = new Set([
   'broken pipe',
   'by zero',
   'hang up',
+  'in json',
   'is required',
   'maximum value',
   'never received',
@@ -107,6 +108,7 @@ const PHRASES: ReadonlySet<string> = new Set([
   'too large',
   'too long',
   'too many',
+  'valid json',
 ]);
 
 /** The class of an error, the codes of Node and of databases, and the name of an environment variable. */
