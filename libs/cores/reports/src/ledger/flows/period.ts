@@ -71,6 +71,7 @@ export class Period {
     for (const { topic, of, n, afterError = 0 } of outputs) {
       const isBackground = of === '' || isJob(of ?? '');
       const input = of === undefined || isBackground ? ANY_INPUT : (inputsByName.get(of) ?? of);
+      if (afterError === n && this.takeRetries(topic, input, n)) continue;
       if (input !== ANY_INPUT) addCount(this.sentForInput, input, n);
       addCount(this.sentForInput, ANY_INPUT, n);
       this.addSent(topic, input, n, isBackground);
@@ -100,6 +101,21 @@ export class Period {
     else byInput?.delete(input);
     if (byInput?.size === 0) this.sent.delete(topic);
     for (const summed of new Set([input, ANY_INPUT])) addCount(this.sentForInput, summed, -count);
+  }
+
+  /**
+   * A handler that sends a record back to its own topic after an error will try it again. Such an attempt is taken out,
+   * so that each record counts once. Returns false if the sends are no retries.
+   */
+  private takeRetries(topic: string, sentFor: string, count: number): boolean {
+    const input = nameTopicInput(topic);
+    const handled = sentFor === input || sentFor === ANY_INPUT ? this.handled.get(input) : undefined;
+    // If the agent cannot tell what it sends for, the errors of that topic's handler must account for the sends.
+    if (handled === undefined || (sentFor === ANY_INPUT && handled.withError < count)) return false;
+    const retryCount = Math.min(count, handled.withError);
+    handled.count -= retryCount;
+    handled.withError -= retryCount;
+    return true;
   }
 
   private addHandled({ of, topic, n, failed = 0, withError = 0 }: FlowInput): void {
