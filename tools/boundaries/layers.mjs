@@ -14,7 +14,7 @@ const WITHIN_LAYER = {
   history: ['membership'],
   checks: ['membership'],
   reports: ['counting', 'explain', 'membership'],
-  'report-texts': ['explain', 'membership', 'reports'],
+  'report-texts': ['counting', 'explain', 'membership', 'reports'],
   charts: ['membership', 'report-texts', 'reports'],
   problems: ['explain', 'membership', 'report-texts', 'reports'],
   'backend-membership': ['cluster-api'],

@@ -228,7 +228,54 @@ const KAFKA: readonly Carrier[] = [
   consumer('a record that is logged', 'mails', 'error', `console.error(\`${SOURCE_WORD} \${key}: \${value}\`);`),
 ];
 
-export const CARRIERS: readonly Carrier[] = [...PATHS, ...FAILURES, ...CAUGHT_ERRORS, ...SQL, ...KAFKA];
+/** A route whose `statements` run an operation that is counted under its own name. */
+function operation(title: string, isIn: Carrier['isIn'], statements: string): Carrier {
+  return { ...route(title, 'succeeds', statements), isIn };
+}
+
+const askGraphql = (document: string): string =>
+  `response.write(JSON.stringify(await graphql({ schema, rootValue, contextValue: request.body, source: \`${document}\` })));`;
+const callGrpc = (method: string): string =>
+  `await new Promise((resolve) => till.makeUnaryRequest(${method}, same, same, Buffer.from(JSON.stringify(request.body)), resolve));`;
+
+const OPERATIONS: readonly Carrier[] = [
+  operation(
+    'the names and aliases of a GraphQL document',
+    SIGNS.failure('Mutation.pay'),
+    askGraphql(
+      'mutation ${name} { ...${illness} } fragment ${illness} on Mutation { ${food}: pay(note: "${street}") }',
+    ),
+  ),
+  operation('a refusal of GraphQL', SIGNS.error('Query.me'), askGraphql('{ ${food}: me }')),
+  operation('an unknown field of GraphQL', SIGNS.error('Query.cart'), askGraphql('{ cart { ${food} } ${name} }')),
+  route('a GraphQL document that cannot be parsed', 'goes on', askGraphql('${food} ${name} { ${town} }')),
+  operation('a bad value for GraphQL', SIGNS.error('Query.order'), askGraphql('{ order(id: ${illness}) }')),
+  {
+    title: 'the path and the errors of a tRPC batch',
+    source: `const t = require('@trpc/server').initTRPC.create();
+      const ship = t.procedure.mutation(({ ctx: ${FIELDS} }) => { throw ${ERROR}; });
+      const router = t.router({ ship, ping: t.procedure.mutation(() => 1) });
+      app.use('/trpc', (request, _, next) => next(void (request.url += '&batch=1')),
+        require('@trpc/server/adapters/express').createExpressMiddleware({ router, createContext: ({ req }) => req.body }));`,
+    framework: 'express',
+    path: ({ name, food }) => `/trpc/ping,ship,${name},ship.${food}`,
+    status: 207,
+    isIn: SIGNS.failure('procedure ship'),
+  },
+  operation(
+    'an error of a gRPC handler',
+    SIGNS.failure('shop.Till/Pay'),
+    callGrpc("'/shop.Till/Pay'") + callGrpc('`/shop.Till/${food}`'),
+  ),
+  operation('a refusal of a gRPC handler', SIGNS.error('shop.Till/Find'), callGrpc("'/shop.Till/Find'")),
+  operation(
+    'a message to a NestJS gateway',
+    SIGNS.failure('handler Chat.say'),
+    'try { new Chat().say({ emit() {}, handshake: { headers: request.headers } }, request.body); } catch {}',
+  ),
+];
+
+export const CARRIERS: readonly Carrier[] = [...PATHS, ...FAILURES, ...CAUGHT_ERRORS, ...OPERATIONS, ...SQL, ...KAFKA];
 
 /** What the carriers with SQL expect in their schema. */
 export const TABLES = `create table orders (note text, cents integer);

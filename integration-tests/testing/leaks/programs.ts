@@ -9,6 +9,28 @@ export type Framework = (typeof FRAMEWORKS)[number];
 /** Takes the fields of a customer, and the stack that her browser has sent, from the body of a request. */
 export const FIELDS = '{ name, street, food, illness, town, pin, browserStack }';
 
+/** The handlers behind the carriers of operations. The gateway gets the metadata that NestJS's decorators would give it. */
+const OPERATION_SERVERS = `
+const complain = (${FIELDS}) => '${SOURCE_WORD} ' + [name, street, food, illness, town, pin].join(' ');
+const { buildSchema, graphql, GraphQLError } = require('graphql');
+const schema = buildSchema('type Query { me: Int cart: Query order(id: Int): Int } type Mutation { pay(note: String): Int }');
+const rootValue = {
+  pay(_, customer) { throw new RangeError(complain(customer)); },
+  me(_, customer) { throw new GraphQLError(complain(customer), { extensions: { code: customer.food } }); },
+};
+
+const grpc = require('@grpc/grpc-js');
+const [same, tillServer] = [(bytes) => bytes, new grpc.Server()];
+tillServer.register('/shop.Till/Pay', ({ request }, answer) => answer(new Error(complain(request))), same, JSON.parse, 'unary');
+tillServer.register('/shop.Till/Find', ({ request }, answer) => answer({ code: 5, details: complain(request) }), same, JSON.parse, 'unary');
+let till;
+starting.push(new Promise((resolve) => tillServer.bindAsync('127.0.0.1:0', grpc.ServerCredentials.createInsecure(), (_, port) =>
+  resolve((till = new grpc.Client('127.0.0.1:' + port, grpc.credentials.createInsecure()))))));
+
+class Chat { say(_, customer) { throw new Error(complain(customer)); } }
+Reflect.defineMetadata('websockets:message_mapping', true, Chat.prototype.say);
+Reflect.defineMetadata('websockets:is_gateway', true, Chat);`;
+
 /** A service with a server for each framework, on the ports in `PORTS`. `parts` add routes and consumers to it. */
 export const serviceProgram = (parts: readonly string[]): string => `
 const fs = require('node:fs');
@@ -32,6 +54,8 @@ async function consume(topic, eachMessage) {
   await consumer.subscribe({ topic: TOPIC_PREFIX + topic, fromBeginning: true });
   await consumer.run({ eachMessage });
 }
+
+${OPERATION_SERVERS}
 
 ${parts.join('\n\n')}
 

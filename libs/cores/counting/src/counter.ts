@@ -53,7 +53,11 @@ export class Counter {
       hurt: this.routes.hurt.take(this.routes.show),
       calls,
     };
-    const errors = this.errors.take(nowMs, this.routes.show);
+    const errors = this.errors.take(
+      nowMs,
+      this.routes.show,
+      calls.some(({ failures }) => failures?.failed),
+    );
     const flows = this.flows.take(nowMs, this.routes.show);
     return {
       ...Object.fromEntries(Object.entries(lists).filter(([, { length }]) => length > 0)),

@@ -32,6 +32,8 @@ export interface MetError {
   readonly operation?: string | undefined;
   readonly isWrite?: boolean;
   readonly isCallFailure?: boolean;
+  /** True if the error was logged below the level `error`. */
+  readonly isWarning?: boolean;
 }
 
 /** Turns errors into the texts that may leave the process. Every text that it returns must be free of users' data. */

@@ -10,6 +10,8 @@ export interface Sight {
    * call prove that no call was at fault.
    */
   readonly hasContext: () => boolean;
+  /** True if the shell sees the errors that are logged outside of all work. */
+  readonly seesLogs?: boolean;
   /** True if the process has a Kafka client. Only such a process reports its flows of records. */
   readonly usesKafka: () => boolean;
 }

@@ -5,7 +5,14 @@
 import type { EvidenceKind } from '@muster/contracts';
 import { nameUncounted } from '@muster/counting';
 import { formatNames, isServing, plain } from '@muster/explain';
-import { buildDependencyKey, type Member, formatTargetName, type Totals, type ReportsView } from '@muster/reports';
+import {
+  buildDependencyKey,
+  isUncountedWork,
+  type Member,
+  formatTargetName,
+  type Totals,
+  type ReportsView,
+} from '@muster/reports';
 
 interface RouteFigures {
   readonly count: number;
@@ -67,6 +74,9 @@ export function describeUncountedWork(members: readonly Member[], reports: Repor
     .filter(isServing)
     .flatMap((member) => reports.findReport(member)?.observation.uncounted ?? []);
   const phrases = [...new Set(uncounted.map((work) => plain(nameUncounted(work))))].slice(0, UNCOUNTED_SHOWN_MAX);
+  const caught = reports.baselines.get(members[0]?.service ?? '')?.errors.listCaught(reports.nowMs) ?? [];
+  if (caught.some(({ of, isEstablished }) => isEstablished && isUncountedWork(of)))
+    phrases.push('the work behind a new error that the service is logging');
   if (phrases.length === 0) return undefined;
   return `Muster cannot see ${phrases.join(', or ')}. The figures leave that work out, and it may fail unnoticed.`;
 }

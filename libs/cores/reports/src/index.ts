@@ -39,7 +39,9 @@ export { isOfRollout, type Rollout } from './releases/rollouts.js';
 export { isReaderOf, listSubscribedDestinations } from './targets/destinations.js';
 export {
   isAwaitedHandler,
+  isGraphqlField,
   isHandler,
+  isUncountedWork,
   isInTotals,
   isJob,
   isOfQueue,

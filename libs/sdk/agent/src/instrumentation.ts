@@ -26,6 +26,7 @@ import { subscriptions } from './observe/subscriptions.js';
 import { Tasks } from './observe/tasks.js';
 import { shownWork } from './observe/work-names.js';
 import type { AgentOptions } from './options/options.js';
+import { OperationCounter } from './requests/operations.js';
 import { Readiness } from './requests/readiness.js';
 import { Requests } from './requests/requests.js';
 import { busyMsAt } from './runtime/stalls.js';
@@ -176,8 +177,9 @@ export class Instrumentation {
 
   private countWork(): Undo[] {
     Tasks.current = this.requests.tasks;
+    OperationCounter.current = this.requests.operations;
     return [
-      () => void (Tasks.current = null),
+      () => void (Tasks.current = OperationCounter.current = null),
       hookCounter(this.requests.counter),
       this.requests.countAll(),
       ...(isEnabled('http-server') ? [this.requests.noteAuthorities()] : []),

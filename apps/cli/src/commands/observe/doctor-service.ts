@@ -14,20 +14,24 @@ import {
 import type { Finding } from '../../terminal/finding.js';
 import { ofMixtures } from '../../terminal/mixture-findings.js';
 import { type NodeProcess, ofService } from '../../terminal/service-findings.js';
+import { findUncountedWork } from './doctor-coverage.js';
 
 const ANSWER_MS_MAX = 2000;
 /** Options of Node whose value may be the next argument. */
 const WITH_VALUE = /^(-r|-C|--require|--import|--loader|--conditions|--env-file|--watch-path)$/;
 
 export async function diagnoseService(service: string, urls: readonly string[], token: Token): Promise<Finding[]> {
-  const [members, problems, processes] = await Promise.all([
-    readStatus(urls, token).then(({ status }) => Object.values(status.membership), messageOf),
+  const [found, problems, processes] = await Promise.all([
+    readStatus(urls, token).catch(messageOf),
     readProblems(urls, token, ANSWER_MS_MAX).catch(() => null),
     preloads.canAsk ? nodeProcesses() : null,
   ]);
+  const members = typeof found === 'string' ? found : Object.values(found.status.membership);
+  const own = typeof members === 'string' ? [] : members.filter((member) => member.service === service);
   return [
     ...ofService({ service, members, problems: problems?.problems ?? [], processes }),
     ...(typeof members === 'string' ? [] : ofMixtures(members, service)),
+    ...(typeof found === 'string' ? [] : await findUncountedWork(found.url, token, own)),
   ];
 }
 

@@ -26,6 +26,8 @@ async function cluster(facts: {
   readonly probeUrl?: string;
   /** The answer about consumer groups. */
   readonly groups?: object;
+  /** The sentence about work that the member's service does not count. */
+  readonly uncounted?: string;
   /** Further fields of the member. */
   readonly member?: object;
   /** The tags of a second member. */
@@ -42,6 +44,7 @@ async function cluster(facts: {
         { status: 'ready', checks: [{ name: 'database', ok: isReady, detail: 'no answer from it' }] },
       ];
     if (path === '/cluster/groups' && facts.groups !== undefined) return [200, facts.groups];
+    if (path.startsWith('/cluster/performance')) return [200, { rows: [], uncounted: facts.uncounted }];
     if (path === '/stats') return [200, { lag }];
     if (path === '/metrics') return [200, METRICS + (facts.metrics ?? '')];
     const member = {
@@ -97,6 +100,13 @@ test('a cluster that is well gets a line for each thing that was looked at', asy
     ['✓', 'records'],
     ['✓', 'access'],
   ]);
+  expect(code).toBe(EXIT.ok);
+});
+
+test('work that Muster cannot see is named, and does not fail the command', async () => {
+  const facts = { member: { service: 'chat' }, uncounted: 'Muster cannot see work that comes through the package ws.' };
+  const { code, out } = await visit.muster(['doctor', ...(await cluster(facts))]);
+  expect(out).toContain(`? unseen work   chat: ${facts.uncounted}`);
   expect(code).toBe(EXIT.ok);
 });
 

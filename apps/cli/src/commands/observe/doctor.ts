@@ -20,6 +20,7 @@ import { padRight } from '../../terminal/layout.js';
 import { ofLimits } from '../../terminal/limit-findings.js';
 import { ofMixtures } from '../../terminal/mixture-findings.js';
 import { ofReceivers, ofTeams } from '../../terminal/receiver-findings.js';
+import { findUncountedWork } from './doctor-coverage.js';
 import { isGroups } from './groups.js';
 
 const ANSWER_MS_MAX = 2_000;
@@ -34,14 +35,15 @@ export async function runDoctor(context: CliContext, options: ClusterOptions, se
     const { diagnoseService } = await import('./doctor-service.js');
     return show(context, options, await diagnoseService(service, urls.toReversed(), token));
   }
-  const { status } = await readStatus(urls.toReversed(), token);
+  const { status, url } = await readStatus(urls.toReversed(), token);
   const living = Object.values(status.membership).filter((one) => one.status !== 'DOWN' && one.status !== 'LEFT');
   const ownFirst = [...living.filter(isOwnMember), ...living.filter((member) => !isOwnMember(member))];
-  const [raft, groups, problems, reports] = await Promise.all([
+  const [raft, groups, problems, reports, uncounted] = await Promise.all([
     readRaft(urls, token).catch(() => null),
     status.hasQuorum ? groupsOf(urls.toReversed(), token) : null,
     readProblems(urls.toReversed(), token, ANSWER_MS_MAX).catch(() => null),
     Promise.all(ownFirst.slice(0, QUERIED_MAX).map((member) => reportOf(context, member, token))),
+    findUncountedWork(url, token, living),
   ]);
   const local = options.url.length === 0 ? readState(findHome(context.cwd, options.data)) : null;
   const processes = local !== null && local.urls[0] === urls[0] ? local.processes : [];
@@ -51,6 +53,7 @@ export async function runDoctor(context: CliContext, options: ClusterOptions, se
     ...ofMixtures(Object.values(status.membership)),
     ...ofGroups(groups, living),
     ...ofLimits(reports, problems),
+    ...uncounted,
     ...ofReceivers(problems),
     ...ofTeams(problems, teamsByService(Object.values(status.membership))),
   ]);

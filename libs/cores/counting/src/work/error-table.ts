@@ -8,6 +8,7 @@ import { ERROR_COUNTS_MAX } from '../limits.js';
 import type { Sight } from '../sight.js';
 import type { CountedWork } from './counted-work.js';
 import { ErrorTally } from './error-tally.js';
+import { UncountedErrors } from './uncounted-errors.js';
 
 const EVERY_MS = 5000;
 /** Counts without errors are sent this rarely. A new route's are sent sooner, so that a short-lived process reports too. */
@@ -32,14 +33,16 @@ export class ErrorTable {
   /** Holds the latest errors until work claims them. It is used only if the shell has no context. */
   private unowned: MetError[] = [];
   private unownedAtMs = -Infinity;
+  private readonly uncounted: UncountedErrors | undefined;
   private takenAtMs: number | undefined;
 
   constructor(private readonly sight: Sight) {
     this.reader = sight.errors;
+    this.uncounted = sight.seesLogs ? new UncountedErrors(sight.errors) : undefined;
   }
 
   addError(met: MetError, work: CountedWork | undefined, nowMs: number): void {
-    if (work === undefined && this.sight.hasContext()) return this.countFailedWrites([met], nowMs);
+    if (work === undefined && this.sight.hasContext()) return this.countOutsideWork([met], nowMs);
     if (work === undefined) this.releaseUnowned(nowMs);
     else work.hasMetError = true;
     const errors = work === undefined ? this.unowned : (work.errors ??= []);
@@ -85,16 +88,18 @@ export class ErrorTable {
   }
 
   /** Ends the interval if it is due, and returns its counts. `show` gives the name under which a route may leave. */
-  take(nowMs: number, show: (route: string) => string): ErrorCounts | undefined {
+  take(nowMs: number, show: (route: string) => string, hasFailingCalls = false): ErrorCounts | undefined {
     const spanMs = Math.round(nowMs - (this.takenAtMs ??= nowMs));
     if (spanMs < EVERY_MS) return undefined;
     this.takenAtMs = nowMs;
     this.releaseUnowned(nowMs);
+    const uncounted = this.uncounted?.take(spanMs, nowMs, hasFailingCalls);
     const sent = this.listed
       .filter((tally) => rankOf(tally) > 0 || isDue(tally, nowMs))
       .sort((a, b) => rankOf(b) - rankOf(a) || a.sentAtMs - b.sentAtMs || 0)
-      .slice(0, ERROR_COUNTS_MAX);
+      .slice(0, ERROR_COUNTS_MAX - Number(uncounted !== undefined));
     const counts = sent.map((tally) => tally.take(tally.to === undefined ? show(tally.of) : tally.of, nowMs));
+    if (uncounted !== undefined) counts.push(uncounted);
     for (const tally of sent) tally.isListed = false;
     this.listed = this.listed.filter(({ isListed }) => isListed);
     for (const tally of this.listed) tally.skip();
@@ -120,7 +125,12 @@ export class ErrorTable {
 
   /** Treats the errors that no work has claimed in time as errors outside of any work. */
   private releaseUnowned(nowMs: number): void {
-    if (nowMs - this.unownedAtMs > JUST_BEFORE_MS) this.countFailedWrites(this.unowned.splice(0), nowMs);
+    if (nowMs - this.unownedAtMs > JUST_BEFORE_MS) this.countOutsideWork(this.unowned.splice(0), nowMs);
+  }
+
+  private countOutsideWork(errors: readonly MetError[], nowMs: number): void {
+    this.countFailedWrites(errors, nowMs);
+    for (const met of errors) this.uncounted?.add(met);
   }
 
   private countFailedWrites(errors: readonly MetError[], nowMs: number): void {

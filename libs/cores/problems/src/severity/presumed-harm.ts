@@ -51,7 +51,9 @@ function mayHarmUnseen({ service, calls }: CallsSymptom, facts: Facts): boolean 
 /** A service is called unharmed, or merely slow, only if its members would have reported anything worse. */
 export function doubtHarmless(harm: Harm, { facts, topology }: Context): Harm {
   const service = harm.kind === 'none' || harm.kind === 'slow' ? topology.findServiceByKey(harm.key) : undefined;
-  if (!service || !mayHideTrouble(service.expected.filter(isServing), facts, EVIDENCE_OF_HARM)) return harm;
+  const members = service?.expected.filter(isServing) ?? [];
+  const hasUncountedWork = members.some((member) => facts.reports?.findReport(member)?.observation.uncounted);
+  if (!service || !(hasUncountedWork || mayHideTrouble(members, facts, EVIDENCE_OF_HARM))) return harm;
   if (harm.kind === 'slow') return { ...harm, isPartlySeen: true };
   return { kind: 'not-known', key: harm.key, isPartlySeen: isObserved(service, facts) };
 }

@@ -50,6 +50,8 @@ export interface RejectedSymptom extends Lost<'rejected', Rejection> {
   readonly status: number;
   /** True if handlers answer messages with errors. The status then only stands for those replies. */
   readonly isOfMessages: boolean;
+  /** True if fields of GraphQL answer with errors. The status then only stands for those errors. */
+  readonly isOfFields: boolean;
   /** The error that most of the refused requests have met. The field is undefined if the agent sees no such error. */
   readonly counted: CountedError | undefined;
 }

@@ -1,4 +1,5 @@
 /** Turns the losses in the ledgers of a service into symptoms. `of-work.ts` does that for work that fails. */
+import { isOwnMember } from '@muster/membership';
 import {
   type BaselinesView,
   CLEAR_SHARE,
@@ -6,6 +7,7 @@ import {
   HANDFUL,
   isOverflow,
   isRequest,
+  isUncountedWork,
   type Loss,
   sumBy,
 } from '@muster/reports';
@@ -73,6 +75,8 @@ function findCaught({ errors }: BaselinesView, service: Service, { facts, past }
     // If a server fails, only the route that has gone on without the write shows a loss, because a timer tries again.
     const isRetried = to !== undefined && counted.isCallFailure;
     if (tally.failed < HANDFUL || isRetried || !member || !getFreshReport(member, facts)) return [];
+    // Muster's own services log what other rules report.
+    if (isUncountedWork(route) && isOwnMember(member)) return [];
     // While such a problem is open, a member that has just replaced another need not prove the error again.
     const isReported = caught.isKnownFault && isHiddenFault(past.findProblem(service.key)?.faultKind);
     // If a server fails, that server is the problem, and the caught error only shows the harm.
@@ -81,7 +85,8 @@ function findCaught({ errors }: BaselinesView, service: Service, { facts, past }
     // Work that meets a new error has probably not ended as it should if a write has failed, or since a release.
     const isInDoubt = !losesWrites({ caught, isMaterial });
     const trouble = { members: [member], sinceUnixMs: convertToUnixMs(sinceMs, facts) };
-    const isLost = !isInDoubt || findSuspectRelease(service, trouble, facts) !== undefined;
+    const isSinceRelease = !isUncountedWork(route) && findSuspectRelease(service, trouble, facts) !== undefined;
+    const isLost = !isInDoubt || isSinceRelease;
     const lost = isLost ? tally.failed : 0;
     const loss: Loss = {
       sinceMs,

@@ -2,6 +2,7 @@
 import {
   type BaselinesView,
   FAILURES_MIN,
+  isGraphqlField,
   isHandler,
   isInTotals,
   isRequest,
@@ -51,6 +52,9 @@ export function findRejections(baselines: BaselinesView, service: Service, conte
       ...rejected,
       form: 'rejected',
       isOfMessages: isWhole ? isMostlyMessages(baselines) : isHandler(rejected.route),
+      isOfFields: isWhole
+        ? explainsAll && ofRoutes.some(({ route }) => isGraphqlField(route))
+        : isGraphqlField(rejected.route),
       shareOfService: explainsAll || isWhole ? shareOfService : 0,
       isMaterial: rejected.loss.isLasting,
       isInDoubt: mayBeIntended(rejected, routeCount, service, context),

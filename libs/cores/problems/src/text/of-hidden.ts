@@ -1,7 +1,15 @@
 /** Words the trouble that fails no work: caught errors, lost writes, and topics that have dried up. */
 import type { CountedError } from '@muster/contracts';
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
-import { FAILURES_MIN, findTopicOfInput, formatWork, isRequest, sumBy, WINDOW_MS } from '@muster/reports';
+import {
+  FAILURES_MIN,
+  findTopicOfInput,
+  formatWork,
+  isRequest,
+  isUncountedWork,
+  sumBy,
+  WINDOW_MS,
+} from '@muster/reports';
 import { type Facts, findEarliest, getFreshReport } from '../input/facts.js';
 import { losesWrites, type DrySymptom, type LossSymptom } from '../symptoms/loss.js';
 import { filterByKind, listMembersWithSymptoms } from '../symptoms/symptom.js';
@@ -33,6 +41,7 @@ export function formatCaughtTitle(group: ErrorGroup): string {
   const { of, counted: error } = leading.caught;
   if (losesWrites(leading))
     return plain(`${name} is losing database writes: ${error.operation ?? formatWork(of)} is failing`);
+  if (isUncountedWork(of)) return `${name} is logging a new error outside the work that Muster counts`;
   if (error.source === 'file') return plain(`${name} cannot write files in ${formatWork(of)}`);
   return plain(`${name} ${error.source === 'log' ? 'is logging' : 'is catching'} a new error in ${formatWork(of)}`);
 }
@@ -44,15 +53,16 @@ function formatOccurrences(group: ErrorGroup, { nowUnixMs }: Facts): string {
   const hitCount = formatNumber(sumBy(ofRoute, ({ caught }) => caught.tally.failed));
   const count = sumBy(ofRoute, ({ caught }) => caught.tally.count);
   const time = formatSeconds(nowUnixMs - findEarliest(ofRoute.map(({ sinceUnixMs }) => sinceUnixMs)));
-  const what =
-    to === undefined
+  const what = isUncountedWork(of)
+    ? `${shown[0].service.name} logged this error every few seconds`
+    : to === undefined
       ? `${formatWork(of)} hit ${error.operation ? `an error in ${error.operation}` : 'this error'} for ${hitCount} of ${formatCount(count, chooseWorkNoun(of))}`
       : `${of} failed in ${hitCount} of ${formatCount(count, 'call')}`;
   const withMessage = group.find(({ caught }) => caught.counted.message !== undefined)?.caught.counted ?? error;
   const otherRoutes = [...new Set(shown.map(({ caught }) => caught.of))].slice(1).map(plain);
   return joinSentences(
     asSentence(`in the last ${time}, ${plain(what)}: ${formatCountedError(withMessage)}`),
-    `Before, that ${usualShare < 0.01 ? 'hardly ever happened' : `happened to ${formatShare(usualShare)}`}.`,
+    `Before, that ${usualShare < 0.01 ? 'hardly ever happened' : `happened ${isUncountedWork(of) ? 'less often' : `to ${formatShare(usualShare)}`}`}.`,
     otherRoutes.length > 0 && `The same error hits ${formatNames(otherRoutes)}.`,
   );
 }
@@ -77,6 +87,7 @@ function formatAnswers(shown: ErrorGroup, facts: Facts): string {
 function formatSwallowing(group: ErrorGroup, facts: Facts): string {
   const { of, to } = selectShown(group)[0].caught;
   if (to !== undefined) return 'Muster sees no request, message or job fail because of it.';
+  if (isUncountedWork(of)) return 'Muster cannot tie it to a request, message or job, so work may be failing unseen.';
   if (isRequest(of)) return formatAnswers(selectShown(group), facts);
   return `The ${chooseWorkNoun(of)}s still count as done, so only your own code can retry them.`;
 }

@@ -51,9 +51,9 @@ function formatRefusalError(error: CountedError, service: Service, { facts, topo
 
 const isNearlyAll = ({ loss }: RejectedSymptom): boolean => loss.share >= NEARLY_ALL;
 
-/** A handler's error reply has no status of its own. */
-export const formatAnswer = ({ status, isOfMessages }: RejectedSymptom): string =>
-  isOfMessages ? 'errors' : String(status);
+/** The error reply of a handler or a GraphQL field has no status of its own. */
+export const formatAnswer = ({ status, isOfMessages, isOfFields }: RejectedSymptom): string =>
+  isOfMessages || isOfFields ? 'errors' : String(status);
 
 /** Gives the share that is lost as the subject of a sentence, such as `33% of requests`. */
 export const formatRejectedPart = (symptom: RejectedSymptom): string =>
@@ -86,7 +86,9 @@ export const wordRejection: Wording<'rejected'> = (cause, context) => {
   const failing = masked.flatMap(({ calls }) => calls);
   const advice = leading.isOfMessages
     ? adviseOnErrorReplies(service.name, masked.length > 0)
-    : ADVICE_BY_REJECTION[fault](service.name);
+    : leading.isOfFields
+      ? `Check why ${service.name} answers with errors, and whether its schema or the queries of its callers have changed.`
+      : ADVICE_BY_REJECTION[fault](service.name);
   const otherRoutes = symptoms.filter((symptom) => symptom !== leading).map(({ route }) => plain(route));
   const error = leading.counted ?? symptoms.find((symptom) => symptom.counted)?.counted;
   return {

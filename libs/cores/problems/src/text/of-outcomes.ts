@@ -5,14 +5,22 @@ import { computeTallyShare, findCommonestFailure } from '@muster/reports';
 import { groupByRoute } from '../links/own-work.js';
 import { filterByKind } from '../symptoms/symptom.js';
 import { formatRoutes } from './of-work.js';
+import { NO_DETAIL, wordStall } from './operations.js';
 import { formatUsualShare, joinSentences } from './phrases.js';
 import type { Wording } from './words.js';
 
-export const wordRise: Wording<'rise'> = ({ symptoms, target }, context) => ({
-  title: `More ${chooseCallNouns(target)[1]} to ${target.name} are failing than usual`,
-  reason: formatRoutes(groupByRoute(symptoms.filter(({ key }) => key === symptoms[0]?.key)), context),
-  advice: `Check ${target.name}, and what ${symptoms[0]?.service.name} sends to it.`,
-});
+/** A part of the queries times out when they wait for a lock on a few rows, so such queries are named as in a stall. */
+export const wordRise: Wording<'rise'> = ({ symptoms, target }, context) => {
+  const stall = findCommonestFailure(symptoms)?.class === 'timeout' ? wordStall(target) : NO_DETAIL;
+  return {
+    title: `More ${chooseCallNouns(target)[1]} to ${target.name} are failing than usual`,
+    reason: joinSentences(
+      formatRoutes(groupByRoute(symptoms.filter(({ key }) => key === symptoms[0]?.key)), context),
+      stall.reason,
+    ),
+    advice: stall.advice ?? `Check ${target.name}, and what ${symptoms[0]?.service.name} sends to it.`,
+  };
+};
 
 /** The text names no external host, because those hosts may belong to customers. */
 export const wordExternalHosts: Wording<'external'> = ({ key, service, symptoms }, context) => {

@@ -5,7 +5,7 @@
  * two faults must have different ids. The traits of a cause say which id it gets, unless that depends on the evidence.
  */
 import type { ProblemSymptom } from '@muster/contracts';
-import { classifyFailure, FAILURES_MIN, findCommonestFailure, identifyError } from '@muster/reports';
+import { classifyFailure, FAILURES_MIN, findCommonestFailure, identifyError, isGraphqlField } from '@muster/reports';
 import { identifyBug, isDefect, findErrorPlace } from '../input/errors.js';
 import { ROUTES_MAX, SYMPTOMS_MAX } from '../input/limits.js';
 import { hashId, type Past } from '../input/past.js';
@@ -163,9 +163,11 @@ function identifyFailures(
   const failure = findCommonestFailure(symptoms);
   const failureClass = failure ? classifyFailure(failure) : 'other';
   if (PROCESS_WIDE_CLASSES.has(failureClass)) return { id: hashId(failureClass) };
-  const route = symptoms[0]?.route ?? '';
   const place = findErrorPlace(failure);
   const isPlaced = failure !== undefined && place !== undefined;
+  // Fields of GraphQL share their executor and their requests, so an error without a place is one fault on all of them.
+  const ownRoute = symptoms[0]?.route ?? '';
+  const route = !isPlaced && isGraphqlField(ownRoute) ? 'GraphQL' : ownRoute;
   const legacyRoute = isWholeService ? '' : route;
   return {
     id: joinBugAndRoute(hashId(isPlaced ? identifyBug(failure) : failureClass), hashId(route)),

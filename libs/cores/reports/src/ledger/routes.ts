@@ -1,5 +1,13 @@
 /** This file tells requests, message handlers, jobs and outgoing calls apart, by the names that agents give them. */
 
+import { UNCOUNTED_WORK } from '@muster/counting';
+
+/** An agent counts the errors that are logged outside of all work under this name. Its unit of work is the second. */
+export const isUncountedWork = (route: string): boolean => route === UNCOUNTED_WORK;
+
+/** True for a root field of GraphQL, whose errors have no status of their own. */
+export const isGraphqlField = (route: string): boolean => /^(?:Query|Mutation)\./.test(route);
+
 /** An agent counts the routes beyond its limit under one name, which they leave again when they become busy. */
 export const isOverflow = (route: string): boolean => route === 'other routes';
 
@@ -30,4 +38,5 @@ export const isTarget = (name: string): boolean => /^[a-z-]+:\/\/|^other targets
  */
 export const findRouteStart = (route: string): string => /^\S+ (?:\/api|\/v\d+)*\/?[^/]*/.exec(route)?.[0] ?? route;
 
-export const isRequest = (name: string): boolean => !isHandler(name) && !isJob(name) && !isTarget(name);
+export const isRequest = (name: string): boolean =>
+  !isHandler(name) && !isJob(name) && !isTarget(name) && !isUncountedWork(name);

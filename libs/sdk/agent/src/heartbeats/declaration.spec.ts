@@ -26,7 +26,9 @@ test('an agent that stands for another program declares the runtime of that prog
 });
 
 test('work that a program does not count is declared within the limits of a heartbeat', () => {
-  const uncounted = ['', ...'abcdefghij'].map((letter) => ({ kind: 'spans', name: letter.repeat(200) }));
+  const uncounted = ['', ...'abcdefghij'.split('')].map((letter) => ({ kind: 'spans', name: letter.repeat(200) }));
   const declared = declareObservation({ vitalsOf: 7 }, {}, { runtime: undefined, observes: ['work'], uncounted });
-  expect(declared?.uncounted).toEqual([...'abcdefgh'].map((letter) => ({ kind: 'spans', name: letter.repeat(100) })));
+  expect(declared?.uncounted).toEqual(
+    'abcdefgh'.split('').map((letter) => ({ kind: 'spans', name: letter.repeat(100) })),
+  );
 });

@@ -196,9 +196,9 @@ export const followedCallback = (callback: Method, outcome: Outcome): Method =>
   };
 
 /** Reports how a promise settles. The caller gets the derived promise, so an unhandled rejection stays unhandled. */
-export function followedPromise(result: unknown, outcome: Outcome): unknown {
+export function followedPromise(result: unknown, outcome: Omit<Outcome, 'drop'> & Partial<Outcome>): unknown {
   if (typeof fieldsOf(result).then !== 'function') {
-    outcome.drop();
+    outcome.drop?.();
     return result;
   }
   return (result as PromiseLike<unknown>).then(

@@ -9,6 +9,7 @@ import { prototypeOf } from '../hooks/libraries.js';
 import { CallTable, TELEMETRY } from '../observe/call-table.js';
 import type { Call } from '../observe/call.js';
 import { privateIp, withoutPort } from '../observe/hosts.js';
+import { observeGrpcServer } from './grpc-server.js';
 import type { Integration } from './integration.js';
 
 interface Channel {
@@ -45,6 +46,7 @@ function notePeer(channel: Channel, made: { getPeer(): string }, { target }: Cal
 }
 
 function patch(exports: unknown): void {
+  observeGrpcServer(prototypeOf(exports, 'Server'));
   after(prototypeOf(exports, 'Channel'), 'createCall', (made: { getPeer(): string }, channel: Channel, [method]) => {
     before(made, 'start', (_, [, listener]) => {
       const call = begin(channel.getTarget(), String(method));

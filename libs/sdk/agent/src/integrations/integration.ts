@@ -11,8 +11,8 @@ export interface Integration {
   readonly module: Hook;
   /** Gives the lowest and the highest supported major version. Any other version is not patched. */
   readonly majors: readonly [number, number];
-  /** Maps files of the package to patches. A patch is called with the file's exports, once for each loaded copy. */
-  readonly patches: Readonly<Record<string, (exports: never) => unknown>>;
+  /** Maps files of the package to patches. A patch is called once for each loaded copy of its file. */
+  readonly patches: Readonly<Record<string, (exports: never, version: string) => unknown>>;
   /** Maps names of decorated classes to patches. This is how the ES modules of NestJS are reached. */
   readonly classes?: Readonly<Record<string, (type: never, folder: string) => unknown>>;
   /**
@@ -40,17 +40,19 @@ export function install(integration: Integration): void {
   const { module, patches, classes = {}, emitters = {} } = integration;
   if (!isEnabled(module) || installed.has(integration)) return;
   installed.add(integration);
-  const apply = (folder: string, patch: () => unknown): void => {
+  const apply = (folder: string, patch: (version: string) => unknown): void => {
     // The setting is checked again, because dotenv may have disabled the hook since it was installed.
     if (!isEnabled(module)) return;
     const { version } = fieldsOf(safely((): unknown => JSON.parse(readFileSync(`${folder}package.json`, 'utf8'))));
     if (typeof version === 'string') libraries.versions.add(`${module}@${version}`);
     if (!isSupported(integration, version)) return void libraries.unsupported.add(`${module} ${String(version)}`);
-    patch();
+    patch(String(version));
     libraries.patched.add(module);
   };
   for (const [file, patch] of Object.entries(patches))
-    whenLoaded(`${module}/${file}`, (exports, path) => apply(path.slice(0, -file.length), () => patch(exports)));
+    whenLoaded(`${module}/${file}`, (exports, path) =>
+      apply(path.slice(0, -file.length), (version) => patch(exports, version)),
+    );
   for (const [method, patch] of Object.entries(emitters))
     whenConstructed(module, method, (prototype, folder) => apply(folder, () => patch(prototype)));
   for (const [name, patch] of Object.entries(classes))

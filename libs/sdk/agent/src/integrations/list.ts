@@ -9,6 +9,8 @@ import { DRIVERS } from './drivers.js';
 import { express } from './express.js';
 import { fastify, observeBundledFastify } from './fastify.js';
 import { observeFiles } from './files.js';
+import { GRAPHQL, observeGraphqlChannels } from './graphql/executors.js';
+import { servesGrpc } from './grpc-server.js';
 import { observeHttp, observeServiceCalls } from './http.js';
 import { install, libraries } from './integration.js';
 import { observePlatformatic } from './kafka-clients.js';
@@ -21,7 +23,7 @@ import { observeFetch } from './undici.js';
 import { findImportedLibraries, listUncountedWork, unobservedLibraries } from './unobserved.js';
 
 const FRAMEWORKS = [express, fastify, koa, next];
-export const INTEGRATIONS = [...FRAMEWORKS, ...DRIVERS, ...QUEUES];
+export const INTEGRATIONS = [...FRAMEWORKS, ...GRAPHQL, ...DRIVERS, ...QUEUES];
 
 let isInstalled = false;
 
@@ -32,6 +34,8 @@ export function installEarlyHooks(): void {
   // `guardSampling` comes first, because it passes all earlier wrappers of Node's functions on to ES modules.
   safely(guardSampling);
   for (const integration of [...QUEUES, ...FRAMEWORKS]) safely(() => install(integration));
+  if (isEnabled('graphql')) for (const integration of GRAPHQL) safely(() => install(integration));
+  if (isEnabled('graphql')) safely(observeGraphqlChannels);
   if (isEnabled('fastify')) safely(observeBundledFastify);
   if (isEnabled('koa')) safely(observeKoaMiddleware);
   if (isEnabled('loggers')) safely(observeLoggers);
@@ -53,7 +57,10 @@ export function observeCalls(table: CallTable): Undo[] {
   ];
 }
 
-export const foundLibraries = (): Record<'patched' | 'unsupported' | 'unobserved', string[]> => ({
+export const foundLibraries = (): Record<'patched' | 'unsupported' | 'unobserved', string[]> & {
+  servesGrpc: boolean;
+} => ({
+  servesGrpc: servesGrpc(),
   patched: [...INTEGRATIONS.map(({ module }) => module), '@platformatic/kafka'].filter((name) =>
     libraries.patched.has(name),
   ),

@@ -5,8 +5,9 @@
 import { Server, Socket } from 'node:net';
 import type { Uncounted } from '@muster/contracts';
 import { before, fieldsOf } from '../hooks/guards.js';
-import { loadedFiles } from '../hooks/libraries.js';
+import { loadedFiles, whenLoaded } from '../hooks/libraries.js';
 import { declaredPackages } from '../hooks/manifests.js';
+import { listUncountedPackages, noteUncounted } from '../observe/uncounted.js';
 import { unreadLoggers } from './unread-loggers.js';
 
 /** Maps the packages without an integration to what the agent cannot see of them. */
@@ -30,7 +31,6 @@ const READ_MAX = { ports: 32, stacks: 50 };
 const NOTED_MAX = { entries: 8, length: 120 };
 
 const noted = new Set<string>();
-const counted = new Set<string>();
 const onStacks = new Set<string>();
 const stacksByPort = new Map<unknown, number>();
 
@@ -52,6 +52,13 @@ function readStack(_: unknown, { 0: first }: unknown[]): void {
 export function findImportedLibraries(): void {
   before(Socket.prototype, 'connect', readStack);
   before(Server.prototype, 'listen', readStack);
+  // Most programs that load `ws` are only its clients, so it counts once one of its servers gets a listener.
+  whenLoaded('ws/lib/websocket-server.js', ({ prototype }: { prototype: object }) => {
+    const undo = before(prototype, 'on', () => {
+      noteUncounted('ws');
+      undo();
+    });
+  });
 }
 
 /**
@@ -73,17 +80,18 @@ function hasPrismaWithoutAdapter(files: readonly string[]): boolean {
   return hasEngine && ![...files, ...declaredPackages()].some((name) => PRISMA_ADAPTER.test(name));
 }
 
-/** Notes that the work of a package is counted after all, because it reaches the program through an observed framework. */
-export const noteCounted = (name: string): void => void counted.add(name);
-
 const findPackages = (files: readonly string[]): string[] =>
   [...new Set([...onStacks, ...files.flatMap(packageIn)])].sort();
 
 /** Lists the servers and workers in this process whose work the agent does not count. */
-export const listUncountedWork = (): Uncounted[] =>
-  findPackages(loadedFiles())
-    .filter((name) => PACKAGES.get(name) === 'work' && !counted.has(name))
+export function listUncountedWork(): Uncounted[] {
+  for (const name of findPackages(loadedFiles())) if (PACKAGES.get(name) === 'work') noteUncounted(name);
+  const names = listUncountedPackages();
+  // Socket.IO is built on `ws`, so it stands for both.
+  return names
+    .filter((name) => name !== 'ws' || !names.includes('socket.io'))
     .map((name) => ({ kind: 'package', name }));
+}
 
 /** Lists what else the agent cannot observe in this process, in phrases such as `the calls of the package mqtt`. */
 export function unobservedLibraries(): string[] {

@@ -6,10 +6,11 @@
 import { Logger } from '@nestjs/common';
 import { ExceptionHandler } from '@nestjs/core/errors/exception-handler.js';
 import { ExceptionsHandler } from '@nestjs/core/exceptions/exceptions-handler.js';
+import { ExternalExceptionsHandler } from '@nestjs/core/exceptions/external-exceptions-handler.js';
 import { isEnabled } from '../hooks/disabled.js';
 import { observeNestLogger } from '../integrations/loggers.js';
 import { observeHandlers } from './exception-handlers.js';
-import { CONTEXT_CREATOR_FILE, observeGuardsAndPipes } from './guards-and-pipes.js';
+import { CONTEXT_CREATOR_FILES, observeGuardsAndPipes } from './guards-and-pipes.js';
 
 let isObserved = false;
 
@@ -18,7 +19,9 @@ export async function observeNestErrors(onFatal: (error: unknown) => void): Prom
   if (isObserved || !isEnabled('nestjs')) return;
   isObserved = true;
   observeNestLogger(Logger);
-  observeHandlers({ ExceptionHandler, ExceptionsHandler }, onFatal);
-  // The file's name is not a literal, so that a bundler does not demand a package that the application may lack.
-  await import(CONTEXT_CREATOR_FILE).then(observeGuardsAndPipes).catch(() => undefined);
+  observeHandlers({ ExceptionHandler, ExceptionsHandler, ExternalExceptionsHandler }, onFatal);
+  // The files' names are not literals, so that a bundler does not demand a package that the application may lack.
+  await Promise.allSettled(
+    Object.values(CONTEXT_CREATOR_FILES).map((file) => import(file).then(observeGuardsAndPipes)),
+  );
 }

@@ -3,8 +3,11 @@ import { after, before, type Fields, fieldsOf, type Method, oncePerPrototype, sa
 import { prototypeOf } from '../hooks/libraries.js';
 import { countStopped } from './messages.js';
 
-/** This file of NestJS has the class that puts guards and pipes in front of each handler. */
-export const CONTEXT_CREATOR_FILE = '@nestjs/microservices/context/rpc-context-creator.js';
+/** These files of NestJS have the classes that put guards and pipes in front of each handler. */
+export const CONTEXT_CREATOR_FILES = {
+  controller: '@nestjs/microservices/context/rpc-context-creator.js',
+  gateway: '@nestjs/websockets/context/ws-context-creator.js',
+};
 
 /** Holds the controller and the handler that NestJS is binding right now. */
 let binding: readonly unknown[] = [];
@@ -46,8 +49,8 @@ const patch = oncePerPrototype((prototype) => {
   watchResultOf(prototype, 'createPipesFn', hasPipes);
 });
 
-/** Takes the exports of `CONTEXT_CREATOR_FILE`, and must be called before NestJS binds the handlers. */
+/** Takes the exports of one of the `CONTEXT_CREATOR_FILES`, and must be called before NestJS binds the handlers. */
 export function observeGuardsAndPipes(classes: unknown): void {
-  const prototype = prototypeOf(classes, 'RpcContextCreator');
+  const prototype = prototypeOf(classes, 'RpcContextCreator') ?? prototypeOf(classes, 'WsContextCreator');
   if (prototype) patch(prototype as object);
 }

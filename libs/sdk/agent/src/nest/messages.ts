@@ -12,7 +12,8 @@ import { tasksOf } from '../instrumentation.js';
 import { destinationOf, type Observer, type Stream, type StreamClass } from '../integrations/nest-microservices.js';
 import { noteSubscription } from '../observe/subscriptions.js';
 import type { Task, TaskRule } from '../observe/tasks.js';
-import { findGrpcClient } from '../requests/clients.js';
+import { noteCounted } from '../observe/uncounted.js';
+import { findGrpcClient, findSocketClient } from '../requests/clients.js';
 import { refusalIn } from './error-replies.js';
 
 type Handler = (this: object, ...args: unknown[]) => unknown;
@@ -23,7 +24,9 @@ interface Outcome {
   failed(error: unknown): void;
 }
 
+export const GATEWAY_METADATA = 'websockets:is_gateway';
 const HANDLER_METADATA = 'microservices:handler_type';
+const SOCKET_HANDLER_METADATA = 'websockets:message_mapping';
 const PATTERN_METADATA = 'microservices:pattern';
 const GRPC = { metadata: 'microservices:transport', value: 4 };
 const reflect = Reflect as unknown as { getMetadata(key: string, target: object): unknown };
@@ -38,8 +41,15 @@ const rules = new WeakMap<object, TaskRule>();
 const countOf = (controller: object | undefined): Count | undefined =>
   controller && (counts.get(controller) ?? counts.get(Object.getPrototypeOf(controller) as object));
 
+/** A gateway, which takes the messages of WebSockets, is a provider. It is treated like a controller here. */
 const controllersOf = (modules: ModulesContainer) =>
-  [...modules.values()].flatMap((module) => [...module.controllers.values()]);
+  [...modules.values()].flatMap(({ controllers, providers }) => [
+    ...controllers.values(),
+    ...[...providers.values()].filter(
+      ({ metatype }) => typeof metatype === 'function' && reflect.getMetadata(GATEWAY_METADATA, metatype),
+    ),
+  ]);
+const isOfSocket = (handler: object): boolean => reflect.getMetadata(SOCKET_HANDLER_METADATA, handler) !== undefined;
 const prototypesOf = (modules: ModulesContainer): object[] =>
   controllersOf(modules).flatMap(({ metatype }) => (metatype?.prototype as object | undefined) ?? []);
 
@@ -95,7 +105,8 @@ function handlersOf(prototype: object): [string, Handler][] {
       if (!all.has(name)) all.set(name, value);
   return [...all].filter(
     (entry): entry is [string, Handler] =>
-      typeof entry[1] === 'function' && reflect.getMetadata(HANDLER_METADATA, entry[1]) !== undefined,
+      typeof entry[1] === 'function' &&
+      (reflect.getMetadata(HANDLER_METADATA, entry[1]) !== undefined || isOfSocket(entry[1])),
   );
 }
 
@@ -110,10 +121,14 @@ function observeBinding(): void {
   });
 }
 
+const findGrpcClientIn = ([, metadata]: unknown[]): number | undefined => findGrpcClient(metadata);
+
 function wrapHandler(handler: Handler, name: string, Observable: StreamClass): Handler {
-  const rule = { name: `handler ${name}`, isNested: true };
+  const isSocket = isOfSocket(handler);
+  const rule = { name: `handler ${name}`, isNested: !isSocket };
+  if (isSocket) ['socket.io', 'ws'].forEach(noteCounted);
   const isGrpc = reflect.getMetadata(GRPC.metadata, handler) === GRPC.value;
-  const hasClients = isGrpc && isEnabled('clients');
+  const findClient = isEnabled('clients') && ((isGrpc && findGrpcClientIn) || (isSocket && findSocketClient));
   observeBinding();
   const wrapper: Handler = function (...args) {
     const count = countOf(this);
@@ -122,7 +137,7 @@ function wrapHandler(handler: Handler, name: string, Observable: StreamClass): H
     const agent = count?.();
     const task = agent && tasksOf.get(agent)?.begin(rule);
     if (task && isGrpc) task.isOpenEnded = typeof fieldsOf(args[0]).pipe === 'function';
-    if (task && hasClients) task.work.client = safely(() => findGrpcClient(args[1]));
+    if (task && findClient) task.work.client = safely(() => findClient(args));
     const inTask = <T>(run: () => T): T => (task === undefined ? run() : task.run(run));
     const outcome: Outcome = {
       succeeded() {
@@ -135,7 +150,7 @@ function wrapHandler(handler: Handler, name: string, Observable: StreamClass): H
       },
     };
     const subscribe = (stream: Stream, to: Observer): unknown => {
-      if (task && isGrpc) task.isOpenEnded = true;
+      if (task && (isGrpc || isSocket)) task.isOpenEnded = true;
       const subscription = inTask(() => stream.subscribe(forwardTo(to, outcome, () => task?.succeeded())));
       subscription.add(() => task?.drop());
       return subscription;

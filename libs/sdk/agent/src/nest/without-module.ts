@@ -8,8 +8,8 @@ import { after, safely } from '../hooks/guards.js';
 import { whenLoaded } from '../hooks/libraries.js';
 import type { StreamClass } from '../integrations/nest-microservices.js';
 import { observeHandlers } from './exception-handlers.js';
-import { CONTEXT_CREATOR_FILE, observeGuardsAndPipes } from './guards-and-pipes.js';
-import { type Count, countMessagesOf } from './messages.js';
+import { CONTEXT_CREATOR_FILES, observeGuardsAndPipes } from './guards-and-pipes.js';
+import { type Count, countMessagesOf, GATEWAY_METADATA } from './messages.js';
 
 export interface NestObserver {
   /** Names a file of the application, from which the application's copy of NestJS is resolved. */
@@ -19,7 +19,16 @@ export interface NestObserver {
   readonly count: Count;
 }
 
-const HANDLER_FILES = ['@nestjs/core/errors/exception-handler.js', '@nestjs/core/exceptions/exceptions-handler.js'];
+const HANDLER_FILES = [
+  '@nestjs/core/errors/exception-handler.js',
+  '@nestjs/core/exceptions/exceptions-handler.js',
+  '@nestjs/core/exceptions/external-exceptions-handler.js',
+];
+/** Maps the metadata that marks a class with message handlers to the file that binds its guards and pipes. */
+const CREATOR_FILES = new Map<unknown, string>([
+  ['__controller__', CONTEXT_CREATOR_FILES.controller],
+  [GATEWAY_METADATA, CONTEXT_CREATOR_FILES.gateway],
+]);
 
 export function observeNest({ from, onLoaded, onFatal, count }: NestObserver): void {
   let Observable: StreamClass | undefined;
@@ -34,21 +43,22 @@ export function observeNest({ from, onLoaded, onFatal, count }: NestObserver): v
     for (const file of HANDLER_FILES.filter((handlerFile) => !observed.has(handlerFile)))
       importFile(file, (classes) => observe(file, classes));
   };
-  const observeCreator = (classes: unknown): void => {
-    observed.add(CONTEXT_CREATOR_FILE);
+  const observeCreator = (file: string, classes: unknown): void => {
+    observed.add(file);
     observeGuardsAndPipes(classes);
   };
-  const importCreator = (): void => {
-    if (!observed.has(CONTEXT_CREATOR_FILE)) importFile(CONTEXT_CREATOR_FILE, observeCreator);
+  const importCreator = (file: string): void => {
+    if (!observed.has(file)) importFile(file, (classes) => observeCreator(file, classes));
   };
-  whenLoaded(CONTEXT_CREATOR_FILE, observeCreator);
+  for (const file of CREATOR_FILES.values()) whenLoaded(file, (classes) => observeCreator(file, classes));
   for (const file of HANDLER_FILES) whenLoaded(file, (classes) => observe(file, classes));
   whenLoaded('rxjs/dist/cjs/index.js', (rxjs: { Observable: StreamClass }) => (Observable ??= rxjs.Observable));
   whenLoaded('reflect-metadata/Reflect.js', () =>
     after(Reflect, 'defineMetadata', (_, __, [key, , target]) => {
       const { name, prototype } = target as { name: string; prototype: object };
-      if (key === '__controller__' && Observable !== undefined && countMessagesOf(prototype, Observable, count))
-        queueMicrotask(() => safely(importCreator));
+      const creatorFile = CREATOR_FILES.get(key);
+      if (creatorFile !== undefined && Observable !== undefined && countMessagesOf(prototype, Observable, count))
+        queueMicrotask(() => safely(() => importCreator(creatorFile)));
       if (key !== 'providers' || name !== 'InternalCoreModule') return;
       onLoaded();
       // The import waits for a microtask, because by then the application has loaded these files itself.

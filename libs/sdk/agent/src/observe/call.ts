@@ -14,6 +14,7 @@ import { responsiveMsAt, wasStarved } from '../runtime/stalls.js';
 import { currentWork, within } from './context.js';
 import { classOf, failureOf } from './failure.js';
 import { noteCheckout } from './holders.js';
+import { noteUnexpected } from './faults.js';
 import { noteCallError } from './handled-errors.js';
 import { noteOrigin, originOf } from './origins.js';
 import type { Cohort } from './pending.js';
@@ -193,6 +194,7 @@ export class Call implements Outcome {
   failed(error: unknown): void {
     if (this.operation !== undefined) this.operation.hasError = true;
     if (!this.target.isIgnored) noteCallError(error, this.work);
+    noteUnexpected(error, 'call');
     const { name, cause } = fieldsOf(error);
     const isTimeout = name === 'TimeoutError' || fieldsOf(cause).name === 'TimeoutError';
     if (!isTimeout && (name === 'AbortError' || name === 'CanceledError') && this.rule.kind !== 'checkout')

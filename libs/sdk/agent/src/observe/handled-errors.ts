@@ -7,6 +7,7 @@ import { JUST_BEFORE_MS, type Failure, type Handled } from '@muster/counting';
 import { fieldsOf } from '../hooks/guards.js';
 import { currentWork, hasContext } from './context.js';
 import { causesOf, classOf } from './failure.js';
+import { isErrorOfCall } from './faults.js';
 import { readLoggedTexts } from './logged-line.js';
 import { hookedErrors } from './process-counter.js';
 import type { Work } from './work.js';
@@ -26,7 +27,7 @@ const isOfStatus = (error: unknown): boolean => {
 export function noteLogged(error: unknown, isWarning: boolean): void {
   const work = currentWork();
   latest[isWarning ? 'warning' : 'log'] = { source: 'log', error, atMs: performance.now(), work };
-  hookedErrors()?.addError({ source: 'log', error }, work, performance.now());
+  hookedErrors()?.addError({ source: 'log', error, isWarning }, work, performance.now());
   if (work === undefined) return;
   const isBetter = isWarning === work.isWarning ? !isOfStatus(error) : work.isWarning;
   if (work.loggedError === undefined || isBetter) [work.loggedError, work.isWarning] = [error, isWarning];
@@ -77,8 +78,9 @@ export function handledBy(work: Work, { error, code, class: known }: Failure, no
   if (code === 'hung' || code === 'abandoned') return undefined;
   const causes: unknown[] = causesOf(error);
   // Beside an error of no known class, the last failed call is quoted, because a framework may have replaced its error.
+  // That has not happened to an error which is itself that of a call.
   if (error !== undefined && !isOfStatus(error))
-    return known !== 'other' || work.callError === undefined || causes.includes(work.callError)
+    return known !== 'other' || work.callError === undefined || causes.includes(work.callError) || isErrorOfCall(error)
       ? undefined
       : { source: 'call', error: work.callError };
   if (causes[1] instanceof Error) return { source: 'cause', error: causes[1] };

@@ -13,7 +13,7 @@ export function createCounter(hasMessages: boolean, nowMs: number, maskRoute?: (
   // Only the counter that sees the sends reports flows. Any other would report input that never has an output.
   const reportsFlows = (): boolean => hasKafkaClient && hooked === counter;
   const counter: Counter = new Counter(
-    { errors, names: workNames, hasContext, usesKafka: reportsFlows },
+    { errors, names: workNames, hasContext, seesLogs: true, usesKafka: reportsFlows },
     nowMs,
     maskRoute,
   );
@@ -30,7 +30,7 @@ export const hookedErrors = (): Counter['errors'] | undefined => hooked?.errors;
 
 /** Call it in the context of the application's `send`, whether or not that will succeed. */
 export const noteSent = (topic: string, records: number): void =>
-  hooked?.flows.addSent(topic, records, startingWork(), performance.now());
+  hooked?.flows.addSent(topic, records, startingWork()?.successor ?? startingWork(), performance.now());
 
 /** A process with a Kafka client reports its input even while it sends nothing, because sending nothing may be the fault. */
 export const noteKafkaClient = (): void => void (hasKafkaClient = true);

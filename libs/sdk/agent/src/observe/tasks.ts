@@ -1,6 +1,13 @@
 /** Follows messages and jobs that are under way. No caller may be waiting for them, so only this process sees them hang. */
 import { errorClassOf } from '@muster/base';
-import { CREDENTIAL_LENGTH_MAX, type Failure, identifyClient, type RouteTable, Statuses } from '@muster/counting';
+import {
+  CREDENTIAL_LENGTH_MAX,
+  type Failure,
+  identifyClient,
+  type RouteTable,
+  Statuses,
+  type Totals,
+} from '@muster/counting';
 import { isEnabled } from '../hooks/disabled.js';
 import { type Outcome, safely, type Undo } from '../hooks/guards.js';
 import { currentWork, hasContext, within } from './context.js';
@@ -18,6 +25,8 @@ export interface TaskRule {
   readonly isWatched?: boolean;
   /** If true, the task runs inside the task of its transport, and is counted instead of that task. */
   readonly isNested?: boolean;
+  /** If true, a client has asked for the task directly, so it counts in the totals of the process, as a request does. */
+  readonly isInTotals?: boolean;
   /** The time after which a task hangs if no task of its name has ever ended. By default such a task may take any time. */
   readonly limitMs?: number;
 }
@@ -34,6 +43,7 @@ interface Loss {
 const OPEN_MAX = 10_000;
 const LOSSES_MAX = 100;
 const HUNG: Failure = { class: 'timeout', code: 'hung' };
+const ABANDONED: Failure = { class: 'timeout', code: 'abandoned' };
 
 /** Classifies an error that the application has thrown. The look into it is guarded, because its getters may throw. */
 export const thrownFailure = (error: unknown): Failure => ({
@@ -103,11 +113,12 @@ export class Tasks {
   private readonly readsClients = isEnabled('clients');
   private watchedCount = 0;
 
-  /** `statuses` holds the totals of the process. */
+  /** `statuses` and `totals` hold the sums of the process. */
   constructor(
     private readonly routes: RouteTable,
     private readonly nowMs: () => number,
     private readonly statuses = new Statuses(),
+    private readonly totals?: Totals,
   ) {}
 
   /** `recordKey` is the key of the task's Kafka record, which stands for its client. */
@@ -121,6 +132,8 @@ export class Tasks {
       this.routes.succeeded(ofTransport.rule.name, this.nowMs());
     const task = new Task(isWatched ? { ...given, isWatched } : given, new Work(this.nowMs()), this.end, this.refuse);
     task.work.name = given.name;
+    // An exception filter runs in the context of the transport, and may pass the record on.
+    if (ofTransport) ofTransport.work.successor = task.work;
     task.work.topic = given.topic ?? ofTransport?.rule.topic;
     if (this.readsClients) task.work.client = ofTransport?.work.client ?? identifyClient({ user: readKey(recordKey) });
     if (this.open.size < OPEN_MAX) this.open.set(task.work, task);
@@ -139,6 +152,12 @@ export class Tasks {
     return () => {
       if (this.losses.delete(loss) && this.routes.isFailing(name)) this.routes.succeeded(name, this.nowMs());
     };
+  }
+
+  /** Ends a task whose caller has left. That is a failure only if the caller could have expected an answer by then. */
+  abandon(task: Task): void {
+    const isLate = !task.isOpenEnded && this.routes.isAbandoned(task.rule.name, this.nowMs() - task.work.startedMs);
+    this.end(task, isLate ? ABANDONED : null);
   }
 
   /** Counts the tasks that hang by now, and marks the consumers that stand still. */
@@ -195,6 +214,7 @@ export class Tasks {
     if (isOpenEnded) work.isTimed = false;
     this.open.delete(work);
     if (rule.isWatched && !rule.isNested) this.watchedCount -= 1;
+    if (rule.isInTotals && failure !== null) this.totals?.observe(failure === undefined);
     if (failure === undefined) {
       this.routes.answered(rule.name, nowMs - work.startedMs);
       countSuccess(this.routes, rule.name, nowMs, work, status);

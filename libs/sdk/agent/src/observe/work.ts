@@ -13,6 +13,8 @@ export class Work extends CountedWork {
   loggedError: unknown;
   /** True if `loggedError` was logged below the level `error`. */
   isWarning = false;
+  /** Node's request object, while the work is a request under way. */
+  request: object | undefined;
 
   private readonly responsiveBeforeMs: number;
   private readonly busyBeforeMs: number;
@@ -41,7 +43,7 @@ export class Work extends CountedWork {
   end(): void {
     this.isOver = true;
     this.uses = [];
-    this.callError = this.loggedError = this.errors = undefined;
+    this.callError = this.loggedError = this.errors = this.request = undefined;
   }
 
   private busyMsUntil(loopBusyMs: number): number {

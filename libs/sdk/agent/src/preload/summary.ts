@@ -23,6 +23,7 @@ export interface Found {
   readonly mixture: string | undefined;
   readonly hasNest: boolean;
   readonly hasConsumer: boolean;
+  readonly servesGrpc: boolean;
   readonly sharesPort: boolean;
 }
 
@@ -30,8 +31,8 @@ const isHttp = (url: string | undefined): boolean => url?.startsWith('http') ===
 
 const listLibraries = ({ hasNest, patched }: Found): string[] => [...(hasNest ? ['NestJS'] : []), ...patched];
 
-function listSeen({ url, disabled, hasConsumer }: Found): string[] {
-  const seesRequests = isHttp(url) && !disabled.includes('http-server');
+function listSeen({ url, disabled, hasConsumer, servesGrpc }: Found): string[] {
+  const seesRequests = servesGrpc || (isHttp(url) && !disabled.includes('http-server'));
   return [...(seesRequests ? ['requests'] : []), 'calls', ...(hasConsumer ? ['consumers'] : []), 'crashes'];
 }
 
@@ -46,7 +47,7 @@ function hasKnownLibraries(found: Found): boolean {
 }
 
 function listUnseen(found: Found): string[] {
-  const hasOtherProtocol = found.url !== undefined && !isHttp(found.url);
+  const hasOtherProtocol = found.url !== undefined && !isHttp(found.url) && !found.servesGrpc;
   return [
     ...(hasOtherProtocol ? ['requests that are not HTTP/1'] : []),
     ...found.unsupported.map((library) => `${library} (unsupported version)`),

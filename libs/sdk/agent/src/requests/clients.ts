@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
 import { type ClientAddress, identifyClient, readClientAddress } from '@muster/counting';
-import { fieldsOf } from '../hooks/guards.js';
+import { fieldsOf, isFunction } from '../hooks/guards.js';
 import { privateSlot } from '../hooks/private-slot.js';
 import { peerOf } from '../observe/hosts.js';
 
@@ -40,6 +40,16 @@ export function findGrpcClient(metadata: unknown): number | undefined {
   if (!(internalRepr instanceof Map)) return undefined;
   const headers = (metadata as { getMap(): IncomingHttpHeaders }).getMap();
   return identifySender(headers, findForwarded(headers));
+}
+
+/** Reads the handshake of the Socket.IO socket among a handler's arguments. A handler need not take its socket. */
+export function findSocketClient(args: readonly unknown[]): number | undefined {
+  const socket = args.find((given) => isFunction(fieldsOf(given).emit));
+  const { headers, address } = fieldsOf(fieldsOf(socket).handshake) as {
+    headers?: IncomingHttpHeaders;
+    address?: string;
+  };
+  return headers && identifySender(headers, findForwarded(headers) ?? readClientAddress(address ?? ''));
 }
 
 function identifySender(headers: IncomingHttpHeaders, address: ClientAddress | undefined): number | undefined {

@@ -4,8 +4,11 @@ import { memoized, type Failure } from '@muster/counting';
 import { before, fieldsOf, oncePerClass, safely } from '../hooks/guards.js';
 import { privateSlot } from '../hooks/private-slot.js';
 import { enter } from '../observe/context.js';
+import type { Refusal } from '../observe/faults.js';
 import type { Work } from '../observe/work.js';
+import type { Operation } from './operations.js';
 import { guessedPattern } from './route-names.js';
+import type { TrpcAnswer } from './trpc.js';
 
 export class Exchange {
   /** Holds the time at which any request of this process was last answered with a 5xx. */
@@ -19,6 +22,16 @@ export class Exchange {
   mayBeGraphql = false;
   /** Holds a failure that the status does not show, such as a GraphQL error in a response with the status 200. */
   failure: Failure | undefined;
+  /** Holds a refusal that the status does not show. */
+  refusal: Refusal | undefined;
+  /** Lists the operations that are counted instead of this request. */
+  operations: Operation[] | undefined;
+  /** Holds the GraphQL schema of those operations. */
+  schema: object | undefined;
+  /** True if only the root resolvers of the operations are hooked, so that the answer must show their other errors. */
+  seesOnlyRoots = false;
+  /** It is null if the answer is none of tRPC, and undefined until the answer begins. */
+  trpc: TrpcAnswer | null | undefined;
 
   constructor(
     readonly request: IncomingMessage,
@@ -66,6 +79,10 @@ export function routeOf(exchange: Exchange): string {
   if (pattern !== undefined && method === 'POST') return namesOf(pattern).post;
   return `${method} ${pattern ?? expressPattern(request, guessedPattern) ?? guessedPattern(url)}`;
 }
+
+/** Returns the name of what a request under way is doing: its first open operation, or else its route. */
+export const currentNameOf = (exchange: Exchange): string =>
+  exchange.operations?.find(({ isOpen }) => isOpen)?.name ?? routeOf(exchange);
 
 /** Returns the name that a request has until it reaches a route. */
 export const unroutedNameOf = ({ request, url }: Exchange): string => `${request.method} ${guessedPattern(url)}`;

@@ -21,13 +21,16 @@ import { classOf } from '../observe/failure.js';
 import { noteThrown } from '../observe/handled-errors.js';
 import { createCounter } from '../observe/process-counter.js';
 import { Tasks, thrownFailure } from '../observe/tasks.js';
+import { noteMcpServer, noteUncounted } from '../observe/uncounted.js';
 import { lateMsAt } from '../runtime/stalls.js';
 import { shownWork } from '../observe/work-names.js';
 import { Work } from '../observe/work.js';
+import { observeAnswers } from './answers.js';
 import { findClient } from './clients.js';
-import { Exchange, exchanges, followBody, PROMPT_MS, routeOf, unroutedNameOf } from './exchange.js';
-import { mayBeGraphql, observeGraphql } from './graphql.js';
+import { currentNameOf, Exchange, exchanges, followBody, PROMPT_MS, routeOf, unroutedNameOf } from './exchange.js';
+import { mayBeGraphql } from './graphql.js';
 import { authorityIn, claims, InboundNames } from './inbound.js';
+import { OperationCounter } from './operations.js';
 import { OwnSources } from './own-sources.js';
 import { isReadinessProbe } from './readiness.js';
 import { isExport, isMeantToWait, isProbe, isTransferOrPoll, waitsForClient } from './request-kinds.js';
@@ -48,11 +51,13 @@ export class Requests {
   readonly counter: Counter;
   readonly routes: RouteTable;
   readonly tasks: Tasks;
+  readonly operations: OperationCounter;
   readonly inbound = new InboundNames();
   /** Holds the requests under way in any order. It is an array, because that costs each request less than a `Set`. */
   private readonly uncounted: Exchange[] = [];
   private readonly sourceSegments = new ConstantSegments();
   private readonly readsGraphql = isEnabled('graphql');
+  private readonly readsTrpc = isEnabled('trpc');
   private readonly readsClients = isEnabled('clients');
   private readonly statuses = new Statuses();
   private unmatched = 0;
@@ -65,14 +70,15 @@ export class Requests {
   private stopCountingAll: Undo = () => undefined;
 
   constructor(
-    private readonly operations: Totals,
+    private readonly totals: Totals,
     hasMessages: boolean,
     private readonly nowMs: () => number,
     private readonly sources: Pick<OwnSources, 'next'> = new OwnSources(),
   ) {
     this.counter = createCounter(hasMessages, nowMs(), (route) => this.maskRoute(route));
     this.routes = this.counter.routes;
-    this.tasks = new Tasks(this.routes, nowMs, this.statuses);
+    this.tasks = new Tasks(this.routes, nowMs, this.statuses, totals);
+    this.operations = new OperationCounter(this.routes, totals, this.statuses, nowMs);
   }
 
   /** Counts every HTTP/1 server of the process, until the application names its servers. */
@@ -90,6 +96,8 @@ export class Requests {
     return onChannel('http2.server.stream.start', ({ stream: { session }, headers }: Http2Start) => {
       if (session !== undefined && !headers[':path']?.startsWith('/grpc.health.'))
         this.inbound.add(headers[':authority'], session.socket, this.nowMs());
+      if (this.servers === null && !headers['content-type']?.startsWith('application/grpc'))
+        noteUncounted('node:http2');
     });
   }
 
@@ -109,7 +117,7 @@ export class Requests {
   }
 
   countMessage(ok: boolean, handler?: string, error?: unknown): void {
-    this.operations.observe(ok);
+    this.totals.observe(ok);
     if (handler === undefined) return;
     const [name, nowMs] = [`handler ${handler}`, this.nowMs()];
     if (ok) this.routes.succeeded(name, nowMs);
@@ -125,10 +133,9 @@ export class Requests {
       if (hasLasted && (waitsForClient(exchange) || isExport(exchange))) exchange.work.isTimed = false;
     }
     const isHung = (exchange: Exchange): boolean =>
-      isOwed(exchange) && this.routes.isHung(routeOf(exchange), nowMs - exchange.work.startedMs);
+      isOwed(exchange) && this.routes.isHung(currentNameOf(exchange), nowMs - exchange.work.startedMs);
     for (const exchange of this.uncounted.filter(isHung)) {
       this.remove(exchange);
-      this.operations.observe(false);
       this.failed(exchange, nowMs, { class: 'timeout', code: 'hung' });
     }
     this.tasks.review(nowMs);
@@ -139,13 +146,13 @@ export class Requests {
       ({ response, request }) => response.socket === null && request.destroyed && request.socket.destroyed,
     ))
       this.remove(exchange);
-    return this.operations.isCountedByHand ? [] : this.routes.report(nowMs);
+    return this.totals.isCountedByHand ? [] : this.routes.report(nowMs);
   }
 
   /** Returns the redirects and refusals since the start, or nothing if the application counts its operations itself. */
   statusTotals(): Pick<Results, 'redirected' | 'refused' | 'unmatched'> {
-    const { statuses, unmatched, operations } = this;
-    return operations.isCountedByHand ? {} : { ...statuses.totals(), ...(unmatched > 0 && { unmatched }) };
+    const { statuses, unmatched, totals } = this;
+    return totals.isCountedByHand ? {} : { ...statuses.totals(), ...(unmatched > 0 && { unmatched }) };
   }
 
   /** Lists the routes whose work has been under way for several seconds, and has not failed yet. */
@@ -154,7 +161,7 @@ export class Requests {
     const requests = this.uncounted.filter((open) => open.work.startedMs < nowMs - WAITING_MS && isOwed(open));
     const all = [
       ...this.tasks.waiting(nowMs - WAITING_MS),
-      ...requests.map((open) => ({ route: routeOf(open), work: open.work })),
+      ...requests.map((open) => ({ route: currentNameOf(open), work: open.work })),
     ];
     const names = all.map(({ route }) => shownWork(this.maskRoute(route)));
     return [...new Set(names)].slice(0, WAITING_ROUTES_MAX).map((name) => {
@@ -180,7 +187,7 @@ export class Requests {
   /** Returns the route of any work, even of a request under way, in the form in which it may leave the process. */
   nameOf(work: Pick<Work, 'name'>): string | undefined {
     const open = work.name === undefined ? this.uncounted.find((exchange) => exchange.work === work) : undefined;
-    const name = work.name ?? (open && routeOf(open));
+    const name = work.name ?? (open && currentNameOf(open));
     return name === undefined ? undefined : shownWork(this.maskRoute(name));
   }
 
@@ -212,6 +219,7 @@ export class Requests {
     if (isProbe(request) || isReadinessProbe(request)) return claims.inHeader.add(headers.host);
     const nowMs = this.nowMs();
     if (request.httpVersionMajor === 1) this.inbound.add(headers.host, request.socket, nowMs);
+    if (headers['mcp-protocol-version'] !== undefined) noteMcpServer();
     const work = new Work(nowMs, lateMsAt(nowMs));
     if (this.readsClients) work.client = safely(() => findClient(request));
     const exchange = new Exchange(request, response, url, work, this.uncounted.length);
@@ -226,7 +234,9 @@ export class Requests {
       }
     });
     exchange.mayBeGraphql = this.readsGraphql && mayBeGraphql(request.method, url);
-    if (exchange.mayBeGraphql) observeGraphql(response);
+    if (!this.readsTrpc) exchange.trpc = null;
+    if (this.readsTrpc || exchange.mayBeGraphql) observeAnswers(response);
+    work.request = request;
     enter(work);
     if (request.method !== 'GET') followBody(request);
   }
@@ -238,43 +248,68 @@ export class Requests {
     const nowMs = this.nowMs();
     const route = (exchange.work.name = routeOf(exchange));
     if (exchange.work.startedMs < nowMs - PROMPT_MS && isTransferOrPoll(exchange)) exchange.work.isTimed = false;
-    const failure = this.failureOf(exchange, route, nowMs - exchange.work.startedMs);
+    const failure = this.failureOf(exchange, nowMs - exchange.work.startedMs);
     if (failure === undefined && writableEnded && statusCode < 400)
       this.routes.answered(route, nowMs - exchange.work.startedMs, exchange.work);
     if (isCounted || (failure === undefined && !headersSent)) return;
-    this.operations.observe(failure === undefined, isFault(statusCode) ? statusCode : undefined);
+    if (this.countOperations(exchange, route, failure)) return;
     if (failure === undefined) this.succeeded(exchange, route, nowMs);
     else this.failed(exchange, nowMs, failure);
   }
 
+  /** Counts the operations of a request in its place. Returns false if it has none, or has failed apart from them. */
+  private countOperations(exchange: Exchange, route: string, failure: Failure | undefined): boolean {
+    const { trpc, work, seesOnlyRoots } = exchange;
+    const all = exchange.operations ?? trpc?.listOperations(route);
+    if (all === undefined) return false;
+    const ended = seesOnlyRoots ? all : all.filter(({ isOpen }) => !isOpen);
+    if (ended.length === 0 || (failure !== undefined && ended.every((operation) => !operation.failure))) return false;
+    if (ended.some(({ refusal }) => refusal && LOGIN_REFUSED.has(refusal.status))) excuseRefusals(work);
+    this.operations.count(ended, work);
+    // The request has reached its operations, so it ends the streak of those that have failed under the shared route.
+    if (ended.every(({ name }) => name !== route)) this.routes.succeeded(route, this.nowMs());
+    this.endUnroutedStreak(exchange, route, this.nowMs());
+    return true;
+  }
+
   private succeeded(exchange: Exchange, route: string, nowMs: number): void {
-    const {
-      work,
-      response: { statusCode },
-    } = exchange;
+    const { work, response, refusal } = exchange;
+    const statusCode = refusal !== undefined && response.statusCode < 300 ? refusal.status : response.statusCode;
+    this.totals.observe(true);
     if (LOGIN_REFUSED.has(statusCode)) excuseRefusals(work);
     this.statuses.add(statusCode);
-    noteThrown(exchange.error ?? exchange.refusalError, work, nowMs);
+    noteThrown(exchange.error ?? exchange.refusalError ?? refusal?.error, work, nowMs);
     // A 404 for an unknown route adds no route to the table, because scanners ask for any number of paths.
     if (statusCode !== 404 || this.routes.has(route)) countSuccess(this.routes, route, nowMs, work, statusCode);
     else {
       this.unmatched += 1;
       this.routes.unmatched(work);
     }
+    this.endUnroutedStreak(exchange, route, nowMs);
+  }
+
+  /** Requests that fail in middleware are counted under another name. One that passes that middleware ends their streak. */
+  private endUnroutedStreak(exchange: Exchange, route: string, nowMs: number): void {
     if (nowMs - this.unroutedAtMs > FAILURE_KEPT_MS) return;
-    // Requests that failed in middleware were counted under another name. This request has passed that middleware,
-    // so it ends their streak.
     const unrouted = unroutedNameOf(exchange);
     if (unrouted !== route && this.routes.has(unrouted)) this.routes.succeeded(unrouted, nowMs);
   }
 
   private failed(exchange: Exchange, nowMs: number, failure: Failure): void {
-    if (isFault(exchange.response.statusCode)) Exchange.faultAtMs = nowMs;
+    const open = exchange.operations?.filter(({ isOpen }) => isOpen) ?? [];
+    if (open.length > 0)
+      return this.operations.count(
+        open.map((operation) => ({ ...operation, failure })),
+        exchange.work,
+      );
+    const { statusCode } = exchange.response;
+    this.totals.observe(false, isFault(statusCode) ? statusCode : undefined);
+    if (isFault(statusCode)) Exchange.faultAtMs = nowMs;
     if (exchange.pattern === undefined) this.unroutedAtMs = nowMs;
     countFailure(this.routes, routeOf(exchange), nowMs, exchange.work, failure);
   }
 
-  private failureOf(exchange: Exchange, route: string, waitedMs: number): Failure | undefined {
+  private failureOf(exchange: Exchange, waitedMs: number): Failure | undefined {
     const { response, error } = exchange;
     if (response.headersSent && isFault(response.statusCode))
       return {
@@ -285,7 +320,7 @@ export class Requests {
     if (response.writableEnded) return exchange.failure;
     const reason = error ?? response.errored ?? undefined;
     if (isBrokenOff(exchange)) return { class: thrownClassOf(reason) ?? 'other', code: 'broken', error: reason };
-    return isOwed(exchange) && this.routes.isAbandoned(route, waitedMs)
+    return isOwed(exchange) && this.routes.isAbandoned(currentNameOf(exchange), waitedMs)
       ? { class: 'timeout', code: 'abandoned' }
       : undefined;
   }

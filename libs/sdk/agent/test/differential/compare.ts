@@ -168,7 +168,7 @@ class Run {
     const what = `${claim.trim()}, ${this.coordinator === undefined ? 'without' : 'with'} the preload`;
     await eventually(
       what,
-      () => program.report(),
+      () => [program.report(), JSON.stringify(this.coordinator?.beats.at(-1)?.results)],
       () => holds() || program.hasEnded,
     );
     if (!holds()) throw new Error(`the program ended before ${what}: ${program.report()}\n${this.stderr}`);

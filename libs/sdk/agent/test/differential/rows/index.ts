@@ -17,8 +17,10 @@ import { platformatic } from './platformatic.js';
 import { pools } from './pools.js';
 import { runtime } from './runtime.js';
 import { signals } from './signals.js';
+import { sockets } from './sockets.js';
 import { stalls } from './stalls.js';
 import { strain } from './strain.js';
+import { trpc } from './trpc.js';
 import type { Row } from './row.js';
 
 /** Prefixes each title with its subject. One flat list lets rows of different subjects run at the same time. */
@@ -40,6 +42,8 @@ export const ROWS = rowsOf({
   http,
   connections,
   graphql,
+  trpc,
+  sockets,
   express,
   fastify,
   koa,
