@@ -30,7 +30,7 @@ const VARIANTS = [
   { name: 'dd-trace', options: '--import dd-trace/initialize.mjs' },
 ];
 /** The peers talk to that collector only. By default they would also ask the metadata servers of cloud providers. */
-const variablesOfPeers = (url: string): Record<string, string> => ({
+export const variablesOfPeers = (url: string): Record<string, string> => ({
   OTEL_EXPORTER_OTLP_ENDPOINT: url,
   OTEL_NODE_RESOURCE_DETECTORS: 'env',
   DD_TRACE_AGENT_URL: url,
@@ -39,7 +39,7 @@ const variablesOfPeers = (url: string): Record<string, string> => ({
   DD_CRASHTRACKING_ENABLED: 'false',
 });
 /** V8 sizes the young generation by the recent load, which moves the memory by more than we measure. */
-const FIXED_HEAP = '--max-semi-space-size=16';
+export const FIXED_HEAP = '--max-semi-space-size=16';
 const START_MS_MAX = 120_000;
 const WARM_UP_REQUESTS = 10_000;
 const REQUESTS = 12_000;

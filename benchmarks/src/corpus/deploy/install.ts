@@ -8,6 +8,8 @@ import { ROOT, scratchFolder } from '@muster/test-cluster';
 import type { Application } from './application.js';
 import type { Env } from './deployment.js';
 
+type Installable = Pick<Application, 'name' | 'source' | 'env'>;
+
 const STEP_MS_MAX = 900_000;
 const NPM_INSTALL = ['install', '--prefer-offline', '--no-audit', '--ignore-scripts', '--include=dev'];
 
@@ -26,7 +28,7 @@ export async function packAgent(folder: string): Promise<string> {
 }
 
 /** Repeats only the steps whose input has changed since the last time in `folder`. */
-export async function install({ source, env }: Application, folder: string, agent: string): Promise<void> {
+export async function install({ source, env }: Installable, folder: string, agent: string): Promise<void> {
   const [from, run] = [join(ROOT, source), runnerIn(folder)];
   const isBuilt = (path: string): boolean => ['node_modules', 'dist'].includes(basename(path));
   const files = globSync('**', { cwd: from, exclude: isBuilt }).filter((one) => statSync(join(from, one)).isFile());
@@ -44,7 +46,7 @@ export async function install({ source, env }: Application, folder: string, agen
 }
 
 /** In a temporary folder, which is removed when `use` ends. */
-export async function withInstalled<T>(application: Application, use: (folder: string) => Promise<T>): Promise<T> {
+export async function withInstalled<T>(application: Installable, use: (folder: string) => Promise<T>): Promise<T> {
   const folder = scratchFolder(application.name);
   try {
     await install(application, folder, await packAgent(join(folder, 'packed')));
