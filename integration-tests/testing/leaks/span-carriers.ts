@@ -99,6 +99,22 @@ export const SPAN_CARRIERS: readonly SpanCarrier[] = [
     (c) => `new row violates check constraint "adult"\nDETAIL:  Failing row contains (${c.name}, ${c.illness}).`,
     'psycopg2.errors.CheckViolation',
   ),
+  python(
+    'a bound parameter that quotes a refused connection',
+    (c) => `invalid input syntax for type integer: "dial tcp ${c.name}:80: connection refused"`,
+    'psycopg2.errors.InvalidTextRepresentation',
+  ),
+  {
+    title: 'the reason of a retried task',
+    language: 'python',
+    work: (c) => ({
+      kind: 'consumer',
+      attributes: {
+        'celery.task_name': 'shop.mail',
+        'celery.retry.reason': `Retry in 5s: ValueError('${sentence(c)}')`,
+      },
+    }),
+  },
   python('indented lines', (c) => `${c.name} ${c.food}\n    ${sentence(c)}\n${c.street}: ${c.illness}`),
   python(
     'a quoted traceback',

@@ -34,6 +34,14 @@ test('requests that hang page, with what the service calls and the way to its st
   expect(open[0]?.advice).toMatch(/waits for PostgreSQL at db:5432.*py-spy dump/);
 });
 
+test('a check that fails once the queue is full does not replace the hang', () => {
+  const world = play(unfinished({ class: 'timeout', code: 'hung' }), { count: 2, failed: 2 });
+  const failing = { cause: 'check', detail: 'it fails the check tcp: no connection', isTotal: true, isOut: true };
+  world.set('orders-1', 'DEGRADED', '', { failing: { ...failing, sinceUnixMs: world.nowUnixMs } });
+  world.run(30);
+  expect(world.open).toMatchObject([{ title: expect.stringMatching(/requests are hanging$/) }]);
+});
+
 test('requests that end without a span page with their share of the service', () => {
   const { open } = play(unfinished({ class: 'other', code: 'no-span' }), { count: 5, failed: 2 });
   const impact = '40% of requests to orders are failing.';

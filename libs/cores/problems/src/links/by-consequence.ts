@@ -3,8 +3,9 @@
  * a member is down because it has crashed.
  */
 import { isDefect } from '../input/errors.js';
+import { UNFINISHED_REQUESTS } from '../input/prose.js';
 import { type Condition, isOf, type MemberSymptom, type Symptom } from '../symptoms/symptom.js';
-import type { Graph } from './graph.js';
+import { type Graph, isCause } from './graph.js';
 
 /** Only work that fails at once or is refused says something about the health of a member. */
 const concernsHealth = (symptom: Symptom): boolean =>
@@ -27,6 +28,13 @@ function isVague(symptom: Symptom): boolean {
   return isMarkedSlow || hasCondition(symptom, 'weak', 'suspect');
 }
 
+const isHang = (symptom: Symptom): boolean =>
+  symptom.form === 'failed' && symptom.route === UNFINISHED_REQUESTS && symptom.failures.code === 'hung';
+
+/** False if something else explains the mark, such as a server that its check names. That then explains the hang too. */
+const isOwnOrOfHang = (mark: Symptom, graph: Graph): boolean =>
+  graph.listLinksFrom(mark).every(({ to }) => !isCause(to) && isHang(to));
+
 export function explainByConsequence(graph: Graph): void {
   const material = graph.symptoms.filter(isPresentTrouble);
   const materialByKey = Map.groupBy(material, ({ key }) => key);
@@ -46,10 +54,15 @@ function findOrigin(symptom: Symptom, inService: readonly Symptom[], graph: Grap
   const onMember = graph.listMemberSymptoms(symptom.member.nodeId).filter(isPresentTrouble);
   if (symptom.kind === 'limit') return onMember.find((other) => hasCondition(other, 'down', 'damped'));
   const limit = onMember.find(({ kind }) => kind === 'limit');
+  // A server whose requests hang also fails its checks once its queue is full, which says less than the hang.
+  const hang = onMember.find(isHang);
+  if (hang !== undefined && hasCondition(symptom, 'marked')) return hang;
   if (symptom.kind === 'member') return findOriginOfCondition(symptom, inService, limit);
 
   const badCondition = onMember.find((other) => hasCondition(other, 'marked', 'damped', 'stalls') && !isVague(other));
   if (symptom.kind === 'client') return badCondition;
+  if (isHang(symptom) && badCondition && hasCondition(badCondition, 'marked') && isOwnOrOfHang(badCondition, graph))
+    return undefined;
   if (symptom.form !== 'failed' || isDefect(symptom.failures)) return undefined;
   return badCondition ?? inService.find(({ kind }) => kind === 'client') ?? limit;
 }

@@ -14,6 +14,7 @@ import {
   SYSTEM_TYPES,
   TYPES,
   UNREACHED,
+  UNREACHED_BY_DRIVER,
 } from './tables.js';
 
 /** Describes the innermost cause of an error, because wrappers say less and quote more. */
@@ -78,9 +79,9 @@ function readStackOf(event: SpanAttributes | undefined, message: string): Stack 
   return readStack(lineEnd < 0 ? printed : printed.replaceAll(message, () => message.slice(0, lineEnd + 1)));
 }
 
-function findUnreached(message: string): string | undefined {
+function findUnreached(message: string, driver: string | undefined): string | undefined {
   const start = message.slice(0, 2 * MESSAGE_LENGTH_MAX);
-  const [, host = '', port] = UNREACHED.map((pattern) => pattern.exec(start)).find(Boolean) ?? [];
+  const [, host = '', port] = (driver === undefined ? UNREACHED : UNREACHED_BY_DRIVER).exec(start) ?? [];
   const address = `${/^[\da-f:]*:[\da-f:]*$/i.test(host) ? `[${host}]` : host}:${port}`.toLowerCase();
   return port !== undefined && isAddress(address) ? copyText(address) : undefined;
 }
@@ -89,7 +90,7 @@ function findUnreached(message: string): string | undefined {
 export function readError(span: Span): SpanError | undefined {
   const { events, attributes, hasError } = span;
   const event = events.findLast(({ name }) => name === 'exception')?.attributes;
-  const outermost = event !== undefined || hasError ? readRaised(span, event) : readRetried(span);
+  const outermost = readRetried(span) ?? (event !== undefined || hasError ? readRaised(span, event) : undefined);
   if (outermost === undefined) return undefined;
   const { type, message } = outermost;
   if (type === '' && message === '') return undefined;
@@ -112,7 +113,7 @@ export function readError(span: Span): SpanError | undefined {
     at: stack.at && copyText(stack.at),
     statements: stack.statements.map(copyText),
     driver,
-    unreached: meaning.class && findUnreached(innermost.message),
+    unreached: meaning.class && findUnreached(innermost.message, driver),
     package: chain.length === 1 && !meaning.class && !driver ? readPackage(type) : undefined,
     isRaisedByApplication: stack.isRaisedByApplication,
     isCancellation: chain.some((raised) => CANCELLATION.test(`${raised.type}: ${cutToLine(raised.message)}`)),

@@ -142,12 +142,12 @@ export const REPLIES: Readonly<Record<string, Table<Reply>>> = {
   ],
 };
 
-/** Go, the core of gRPC and libpq name the host and port to which they could not connect in these forms. */
-export const UNREACHED = [
-  /\bdial tcp (\S+):(\d{1,5}): /,
-  /failed to connect to all addresses; last error: \w+: ipv[46]:(\S+):(\d{1,5}): /,
-  /^(?:connection failed: )?connection to server at "([^"]+)"(?: \(\S+\))?, port (\d{1,5}) failed/,
-];
+/** Go and the core of gRPC name the host and port to which they could not connect in these forms. */
+export const UNREACHED =
+  /(?:\bdial tcp |failed to connect to all addresses; last error: \w+: ipv[46]:)(\S+):(\d{1,5}): /;
+/** libpq begins its message so. Any later part of a driver's message may quote a user's value. */
+export const UNREACHED_BY_DRIVER =
+  /^(?:connection failed: )?connection to server at "([^"]+)"(?: \(\S+\))?, port (\d{1,5}) failed/;
 
 /** The caller has given up. That counts against the server only if the caller had waited for a while. */
 export const CANCELLATION = /CancelledError|CancellationException|InterruptedException|context canceled/;
