@@ -1,11 +1,16 @@
 /** Checks what is told of a wrapped service whose requests end no span, or whose spans are a sample. */
 import type { EvidenceKind, RouteReport } from '@muster/contracts';
 import { NOT_IN_SPANS, blindTo } from '../testing/blindness.js';
-import { BUG, DB, failures, works } from '../testing/examples/example.js';
+import { BUG, DB, fails, failures, REFUSED, works } from '../testing/examples/example.js';
 import { World } from '../testing/world.js';
 
 /** Reports the route in every heartbeat for a while, beside totals that grow by these numbers each second. */
-function play(route: RouteReport, perSecond: { count: number; failed: number }, lacking: readonly EvidenceKind[] = []) {
+function play(
+  route: RouteReport,
+  perSecond: { count: number; failed: number },
+  lacking: readonly EvidenceKind[] = [],
+  calls = works(DB),
+) {
   const world = new World();
   const blind = blindTo(NOT_IN_SPANS);
   world.alter = (beat) => {
@@ -16,14 +21,14 @@ function play(route: RouteReport, perSecond: { count: number; failed: number }, 
   world.run(20);
   for (let seq = 1; seq <= 40; seq += 1) {
     const totals = { count: Math.round(seq * perSecond.count), failed: Math.round(seq * perSecond.failed) };
-    world.report(nodeIds, { seq, results: { ...totals, routes: [route], calls: [works(DB)] } });
+    world.report(nodeIds, { seq, results: { ...totals, routes: [route], calls: [calls] } });
     world.run(1);
   }
   return world;
 }
 
 const unfinished = (failure: object): RouteReport => ({
-  route: 'unfinished requests',
+  route: 'work without a span',
   n: 20,
   failures: failures(failure),
 });
@@ -38,8 +43,16 @@ test('a check that fails once the queue is full does not replace the hang', () =
   const world = play(unfinished({ class: 'timeout', code: 'hung' }), { count: 2, failed: 2 });
   const failing = { cause: 'check', detail: 'it fails the check tcp: no connection', isTotal: true, isOut: true };
   world.set('orders-1', 'DEGRADED', '', { failing: { ...failing, sinceUnixMs: world.nowUnixMs } });
-  world.run(30);
+  // No further request gets into the queue.
+  const old = { ...unfinished({ class: 'timeout', code: 'hung', failed: 0, streakMs: 60_000, lastMs: 20_000 }), n: 0 };
+  world.report('orders-1', { results: { count: 80, failed: 80, routes: [old] } });
+  world.run(120);
   expect(world.open).toMatchObject([{ title: expect.stringMatching(/requests are hanging$/) }]);
+});
+
+test('a server that has just begun to fail explains the requests that hang', () => {
+  const world = play(unfinished({ class: 'timeout', code: 'hung' }), { count: 2, failed: 2 }, [], fails(DB, REFUSED));
+  expect(world.open).toMatchObject([{ key: 'dependency/db:5432', severity: 'critical' }]);
 });
 
 test('requests that end without a span page with their share of the service', () => {

@@ -89,7 +89,7 @@ test('a sidecar reports the spans of a program that it did not start', async () 
     connect(port, '127.0.0.1').end('GET / HTTP/1.0\r\n\r\n').unref();
     await sidecar.beat(({ results }) => results?.routes !== undefined);
     // The wrapper's own checks wait unread too, and must not count.
-    const routes = [{ route: 'unfinished requests', total: 1, failures: { code: 'hung' } }];
+    const routes = [{ route: 'work without a span', total: 1, failures: { code: 'hung' } }];
     expect(sidecar.coordinator.beats.find(({ results }) => results?.routes)?.results?.routes).toMatchObject(routes);
     sidecar.process.signal('SIGTERM');
     expect(await sidecar.ended()).toBe(0);

@@ -120,4 +120,7 @@ export const readErrorClass = ({ error = '' }: Pick<Failures, 'error'>): string 
 export const readsAsCrashed = ({ effect }: { readonly effect: string }): boolean => effect.includes('crashed');
 
 /** A wrapper reports the requests that reach its program's port, and end no span, as failures of this route. */
-export const UNFINISHED_REQUESTS = 'unfinished requests';
+export const UNFINISHED_REQUESTS = 'work without a span';
+
+export const isUnseenHang = ({ route, failures }: { readonly route: string; readonly failures: Failures }): boolean =>
+  route === UNFINISHED_REQUESTS && failures.code === 'hung';

@@ -4,12 +4,16 @@
  */
 import { FAILURES_MIN, sumBy, type Target } from '@muster/reports';
 import { isOwnFault } from '../input/errors.js';
+import { isUnseenHang } from '../input/prose.js';
 import { countRecentFailures, countSlowCalls } from '../symptoms/of-calls.js';
 import type { WorkSymptom } from '../symptoms/loss.js';
 import { type CallsSymptom, filterByKind } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { Basis, Graph, MemberCalls } from './graph.js';
 import { inferFailedCalls } from './inferred.js';
+
+/** A queue takes up to this long to fill once the workers of a server have begun to retry a call. */
+const QUEUE_FILLS_MS = 90_000;
 
 export function explainByCalls(graph: Graph, context: Context): void {
   linkFailingWork(graph, context);
@@ -55,6 +59,12 @@ function findFailedCalls(
   const memberCalls = isOwnFault(failures) ? [] : graph.listMemberCalls(member.nodeId);
   if (failures.via && failures.class !== 'pool')
     return { basis: 'same-work', failedCalls: memberCalls.filter(({ calls }) => calls.to === failures.via) };
+  // Requests that hang show no call of their own, so a server that has begun to fail just before them explains them.
+  if (isUnseenHang(work)) {
+    const isJustBefore = ({ symptom }: MemberCalls): boolean =>
+      symptom.isFailing && symptom.sinceUnixMs >= work.sinceUnixMs - QUEUE_FILLS_MS;
+    return { basis: 'inferred', failedCalls: memberCalls.filter(isJustBefore) };
+  }
   // A request that failed on none of its own calls may still have waited for another request's call, or have failed at
   // a circuit breaker. Background calls are ruled out in that case, because no request makes them.
   const candidates = memberCalls.filter(({ calls }) => failures.via === undefined || !calls.isBackground);

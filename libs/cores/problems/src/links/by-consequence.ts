@@ -3,7 +3,7 @@
  * a member is down because it has crashed.
  */
 import { isDefect } from '../input/errors.js';
-import { UNFINISHED_REQUESTS } from '../input/prose.js';
+import { isUnseenHang } from '../input/prose.js';
 import { type Condition, isOf, type MemberSymptom, type Symptom } from '../symptoms/symptom.js';
 import { type Graph, isCause } from './graph.js';
 
@@ -28,8 +28,7 @@ function isVague(symptom: Symptom): boolean {
   return isMarkedSlow || hasCondition(symptom, 'weak', 'suspect');
 }
 
-const isHang = (symptom: Symptom): boolean =>
-  symptom.form === 'failed' && symptom.route === UNFINISHED_REQUESTS && symptom.failures.code === 'hung';
+const isHang = (symptom: Symptom): boolean => symptom.form === 'failed' && isUnseenHang(symptom);
 
 /** False if something else explains the mark, such as a server that its check names. That then explains the hang too. */
 const isOwnOrOfHang = (mark: Symptom, graph: Graph): boolean =>
@@ -54,7 +53,7 @@ function findOrigin(symptom: Symptom, inService: readonly Symptom[], graph: Grap
   const onMember = graph.listMemberSymptoms(symptom.member.nodeId).filter(isPresentTrouble);
   if (symptom.kind === 'limit') return onMember.find((other) => hasCondition(other, 'down', 'damped'));
   const limit = onMember.find(({ kind }) => kind === 'limit');
-  // A server whose requests hang also fails its checks once its queue is full, which says less than the hang.
+  // A check that fails while requests hang says less than the hang.
   const hang = onMember.find(isHang);
   if (hang !== undefined && hasCondition(symptom, 'marked')) return hang;
   if (symptom.kind === 'member') return findOriginOfCondition(symptom, inService, limit);

@@ -36,6 +36,7 @@ import {
 } from '@muster/reports';
 import { hasWaited, isBug } from '../input/errors.js';
 import { type Facts, getFreshReport, buildConsumerGroupKey, convertToUnixMs, type Watched } from '../input/facts.js';
+import { isUnseenHang } from '../input/prose.js';
 import { isAnswering, isPeer } from '../topology/members.js';
 import { findSharedRollout } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
@@ -96,9 +97,13 @@ export function findWorkSymptoms(service: Service, context: Context): WorkSympto
   return [...inWindow, ...findGradualFailures(service, inWindow, context)];
 }
 
+/** A server whose requests hang also fails its checks once its queue is full, which must not hide the hang. */
+const hangsBehindCheck = (member: Watched, facts: Facts): boolean =>
+  member.status === 'DEGRADED' && getFreshReport(member, facts)?.routes.some(isUnseenHang) === true;
+
 function findInWindow(service: Service, context: Context): WorkSymptom[] {
   const { facts } = context;
-  const answering = service.expected.filter(isAnswering);
+  const answering = service.expected.filter((member) => isAnswering(member) || hangsBehindCheck(member, facts));
   const reportsByMember = answering.map((member) =>
     listFailingRoutes(member, facts).map((route): MemberRoute => ({ ...route, member })),
   );

@@ -29,7 +29,8 @@ export const HUNG_MS = 10_000;
 const GIVEN_UP_MS = 1000;
 /** A program that is not blocked closes a connection within this time after its client. */
 const LINGERS_MS = 5000;
-const HELD_MS = 2000;
+/** A connection that is open at two looks in a row is held. */
+const HELD_MS = 500;
 /** A short connection may be seen this much later than its span arrives. */
 const LOOK_LAG_MS = 6000;
 const PORTS_REMEMBERED = { count: 65_536, ms: HUNG_MS + 2 * LOOK_LAG_MS };

@@ -113,8 +113,9 @@ export class Demand {
     this.loss = areSpansLost ? undefined : (this.loss ?? this.findLoss(nowMs));
     const others = this.followLoss(step, latest, nowMs);
     step.isLoss = unread > 0 || this.loss !== undefined || areSpansLost;
-    // Requests that wait together with unread ones hang too, whatever their own sign says.
-    const hangs = this.loss?.sign !== 'silent' || latest.unread > 0;
+    // Even a few requests that wait show a hang, because a look misses those whose clients give up soon.
+    const { sign, usual = latest } = this.loss ?? {};
+    const hangs = sign !== 'silent' || latest.unread > 0 || countExcess(latest, usual, 'held') >= 1;
     return { count: unread + others, code: hangs ? 'hung' : 'no-span' };
   }
 

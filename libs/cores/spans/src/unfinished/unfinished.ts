@@ -8,7 +8,7 @@ import type { Connection } from './connections.js';
 import { Demand } from './demand.js';
 
 /** Coordinators know this name, and word its failures as those of no route. */
-const UNFINISHED_REQUESTS = 'unfinished requests';
+const UNFINISHED_REQUESTS = 'work without a span';
 /** The loss of requests is over once so many have ended, and none was lost for this long. */
 const RECOVERY = { count: 3, ms: 5000 };
 

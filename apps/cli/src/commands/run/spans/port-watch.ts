@@ -3,7 +3,7 @@ import { systemTimers, type Timer } from '@muster/base';
 import type { Connection } from '@muster/spans';
 import { type Port, readConnections } from './port-connections.js';
 
-/** A look takes long on a host with very many sockets. The pause is then this many times as long, within its limits. */
+/** A look costs much CPU on a host with very many sockets. The pause is then this many times as long, within its limits. */
 const PAUSE = { timesLook: 20, leastMs: 1000, mostMs: 5000 };
 
 /** Returns a function that ends the watch. */
@@ -14,11 +14,12 @@ export function watchPort(
 ): () => void {
   let [timer, isOver] = [undefined as Timer | undefined, false];
   const look = async (): Promise<void> => {
-    const startedMs = systemTimers.nowMs();
+    const before = process.cpuUsage();
     await readConnections(port)
       .then((connections) => connections && onLook(connections))
       .catch(onError);
-    const pauseMs = Math.max(PAUSE.leastMs, PAUSE.timesLook * (systemTimers.nowMs() - startedMs));
+    const { user, system } = process.cpuUsage(before);
+    const pauseMs = Math.max(PAUSE.leastMs, (PAUSE.timesLook * (user + system)) / 1000);
     if (isOver) return;
     timer = systemTimers.wakeAfter(Math.min(PAUSE.mostMs, pauseMs), () => void look(), { holdsProcess: false });
   };

@@ -44,7 +44,7 @@ function warnOf(uncounted: Uncounted): string {
   const advice =
     uncounted.kind === 'sampled'
       ? 'the counts may be thinned, and a failure may show late. To count all work, set OTEL_TRACES_SAMPLER=always_on, ' +
-        'which also has the services that it calls record every trace. If only Muster uses its spans, add OTEL_PROPAGATORS=none'
+        'which also has the services that it calls record every trace. If only Muster uses its spans, set OTEL_PROPAGATORS=baggage instead'
       : "they are of an unknown kind, or cannot show a handler's errors";
   return `cannot see ${nameUncounted(uncounted)}: ${advice}`;
 }
