@@ -35,7 +35,9 @@ const unfinished = (failure: object): RouteReport => ({
 
 test('requests that hang page, with what the service calls and the way to its stacks', () => {
   const { open } = play(unfinished({ class: 'timeout', code: 'hung' }), { count: 2, failed: 2 });
-  expect(open).toMatchObject([{ severity: 'critical', title: 'orders: requests are hanging' }]);
+  expect(open).toMatchObject([
+    { severity: 'critical', title: 'orders: requests are hanging', cause: { kind: 'unknown' } },
+  ]);
   expect(open[0]?.advice).toMatch(/waits for PostgreSQL at db:5432.*py-spy dump/);
 });
 

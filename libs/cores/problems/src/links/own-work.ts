@@ -13,7 +13,6 @@ import {
 import { isPassedOn } from '../input/errors.js';
 import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
 import { FAILING_OR_SLOW_CALL, isAnyBlindTo, lookFor } from '../input/observation.js';
-import { UNFINISHED_REQUESTS } from '../input/prose.js';
 import { countRouteFailures, tallyRequests } from '../symptoms/of-work.js';
 import { ANY_ROUTE, type WorkSymptom } from '../symptoms/loss.js';
 import { listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
@@ -66,7 +65,6 @@ export function buildWorkCause(
 /** Returns what the failure itself reveals about the fault, or undefined if the failure reveals nothing. */
 function findBlame(failure: Failures, route: string, members: readonly Watched[], facts: Facts): Blame | undefined {
   if (failure.code === 'unsubscribed') return 'unsubscribed';
-  if (route === UNFINISHED_REQUESTS) return 'silence';
   if (SELF_EXPLAINING_CLASSES.includes(classifyFailure(failure))) return 'class';
   if (failure.via) return 'call';
   if (isThrownByService(failure, members, facts)) return 'error';

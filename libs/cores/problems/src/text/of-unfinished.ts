@@ -24,7 +24,7 @@ export const wordWorkOrUnfinished: Wording<'work'> = (cause, context) => {
   const words = hangs
     ? {
         title: `${name}: requests are hanging`,
-        reason: `${arrived}, and got no answer in time. Muster cannot see their routes, or what they wait for.`,
+        reason: `${arrived}, and got no answer in time. The cause is unknown: Muster cannot see their routes, or what they wait for.`,
         advice: joinSentences(
           calls.length > 0 && `Check whether ${name} waits for ${called}: a call that hangs makes no span.`,
           adviseOnHang(service, context.facts),
