@@ -43,8 +43,12 @@ export class ResultHistory {
   /** Of the present episode; null outside one. They stay as they are while the member gets no work. */
   private current: Figures | null = null;
 
+  /** When this history began, for as long as an episode among the failures of its base may still last. */
+  private inheritedAtMs: number | undefined;
+
   /** `base`: the totals from which on results count. */
   constructor({ count, failed }: Tally, nowMs: number) {
+    if (failed > 0) this.inheritedAtMs = nowMs;
     this.latest = { count, failed, atMs: nowMs };
     this.samples = [this.latest];
   }
@@ -62,6 +66,13 @@ export class ResultHistory {
     const { samples } = this;
     if (nowMs - (samples.at(-1)?.atMs ?? 0) >= RESULT_SAMPLE_MS) samples.push(this.latest);
     while ((samples[1]?.atMs ?? Infinity) <= nowMs - RESULTS_KEPT_MS) samples.shift();
+    if (
+      this.inheritedAtMs !== undefined &&
+      (this.current !== null ||
+        this.isRecovered() ||
+        nowMs - Math.max(this.inheritedAtMs, this.failedAtMs) >= EPISODE_QUIET_MS)
+    )
+      this.inheritedAtMs = undefined;
     if (this.current === null) {
       if (this.failedAtMs < nowMs) return;
       const windowMs = RESULT_WINDOWS_MS.find((ms) => isFailing(this.sinceTurn(ms), peers));
@@ -73,6 +84,11 @@ export class ResultHistory {
     }
     const figures = this.sinceTurn(RESULTS_KEPT_MS);
     if (figures.failed > 0) this.current = { ...figures, status };
+  }
+
+  /** True until these results confirm or end an episode that may have begun before them. */
+  get isUndecided(): boolean {
+    return this.inheritedAtMs !== undefined && this.current === null;
   }
 
   get episode(): Figures | null {

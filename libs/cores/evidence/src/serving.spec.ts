@@ -193,3 +193,23 @@ test('after a restart of the coordinator, a member that answers probes has time 
   expect(until(world, 'n9', 'DEGRADED', 90_000)).toBeGreaterThan(40_000);
   expect(world.status('n9')).toBe('DEGRADED');
 });
+
+test.each([
+  ['still fails now and then stays marked, since its first failure', 1, 60, true],
+  ['works again recovers', 0, 30, false],
+])('after a restart of the coordinator, a failing member that %s', (_, failed, seconds, isMarked) => {
+  const world = cluster();
+  const { term } = world.membership;
+  const about = { nodeId: 'n9', incarnation: 1, seq: 1, term, atUnixMs: world.now.unixMs, reason: '' };
+  const failing = { cause: 'errors', detail: 'it returned 500', isTotal: true, isOut: false };
+  world.add('n9', 9);
+  world.apply({ kind: 'join', ...about, profile });
+  world.apply({ kind: 'admit', ...about });
+  world.apply({ kind: 'mark', ...about, failing });
+  for (let second = 0; second < seconds; second++) {
+    const count = 900 + (failed ? Math.floor(second / 4) : second);
+    say(world, 'n9', { results: { count, failed: failed ? count : 900, status: 500 } });
+    world.runUntil(world.nowMs + 1000);
+  }
+  expect(markOf(world, 'n9')?.sinceUnixMs).toBe(isMarked ? about.atUnixMs : undefined);
+});

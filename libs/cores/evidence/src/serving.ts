@@ -63,23 +63,28 @@ export class Serving {
   private updateFault(node: WritableFacts, { checks }: Vitals, nowMs: number): void {
     const episode = node.results?.episode ?? null;
     const reports = this.faulted.size === 0 ? null : this.reportsAbout(node);
+    // A coordinator that has just started has no results yet, which is no recovery.
+    const agreed = node.results?.isUndecided ? this.membership.member(node.nodeId)?.record : undefined;
+    const inherited =
+      agreed?.incarnation === node.incarnation && agreed.failing?.cause === 'errors' ? agreed.failing : null;
     // Fast path for nearly every heartbeat.
     if (episode === null && reports === null && node.unserved === '' && checks.every(({ ok }) => ok)) {
-      node.fault = null;
+      node.fault = inherited;
       return;
     }
     const gateways = reports === null && node.unserved === '' ? 0 : this.countInService(isGateway);
     const unreaching = node.unreachedBy.filter((it) => isGateway(this.profileOf(it))).length;
-    node.fault = faultOf({
-      checks,
-      unreached: unreaching > 0 && unreaching >= Math.min(gateways, REPORTS_SHOWN_MAX) ? node.unserved : '',
-      episode,
-      own: node.results?.within(RESULTS_KEPT_MS) ?? null,
-      peers: () => this.peersOf(node, nowMs),
-      reports: reports ?? [],
-      gateways,
-      before: node.fault,
-    });
+    node.fault =
+      faultOf({
+        checks,
+        unreached: unreaching > 0 && unreaching >= Math.min(gateways, REPORTS_SHOWN_MAX) ? node.unserved : '',
+        episode,
+        own: node.results?.within(RESULTS_KEPT_MS) ?? null,
+        peers: () => this.peersOf(node, nowMs),
+        reports: reports ?? [],
+        gateways,
+        before: node.fault,
+      }) ?? inherited;
   }
 
   /** Null if there are none. */

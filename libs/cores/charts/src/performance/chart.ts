@@ -42,8 +42,8 @@ interface Summary {
   readonly timed: Sums;
   /** True if some of the requests or calls of the step may not have been reported yet. */
   readonly isIncomplete: boolean;
-  /** True if some routes may not have reported anything for the step yet. */
-  readonly hasJustBegun: boolean;
+  /** True if some routes may lack figures for the step, because it has just begun or was not watched throughout. */
+  readonly mayLackRoutes: boolean;
 }
 
 const STEPS_MS = [STEP_MS, 60_000, 120_000, 600_000];
@@ -151,6 +151,7 @@ export class Chart implements Range {
     const { points, reach, stepMs } = this;
     const reportIntervalMs = Math.max(REPORT_MS, (2 * reach.ms) / Math.max(1, reach.count));
     const reportedUntil = this.computePosition(nowUnixMs - reportIntervalMs);
+    const isUptimeKnown = points.some(({ uptimeMs }) => uptimeMs > 0);
     return points.map((point, index) => {
       const sample = [...point.samples.values()].reduce(addSamples, NO_SAMPLE);
       // A step that has just begun gets no durations, because routes report in turns, and only some
@@ -162,7 +163,7 @@ export class Chart implements Range {
         callSample: isOfCalls && sample.times > 0 ? sample : undefined,
         timed: hasJustBegun ? createSums() : point.sums,
         isIncomplete: index + 1 > reportedUntil,
-        hasJustBegun,
+        mayLackRoutes: hasJustBegun || (isUptimeKnown && point.uptimeMs < UPTIME_SHARE * stepMs),
       };
     });
   }
@@ -197,13 +198,14 @@ function sumTimeParts(parts: readonly TimePart[], kind: TimePart['kind']): numbe
 }
 
 /**
- * Routes report in turns, so a step that has just begun may hold only the healthy routes. While an outcome continues,
- * such a step gets no share, because a zero would look like a recovery. The first sign of an outcome is shown at once.
+ * Routes report in turns, so a step that has just begun, or that borders on a restart, may hold only the healthy routes.
+ * While an outcome continues, such a step gets no share, because a zero would look like a recovery. The first sign of an
+ * outcome is shown at once.
  */
 function buildShareLine(summaries: readonly Summary[], outcome: 'failed' | 'redirected' | 'refused'): Line {
   let isContinuing = false;
-  return summaries.map(({ point: { sums }, hasJustBegun }) => {
-    if (hasJustBegun && isContinuing) return null;
+  return summaries.map(({ point: { sums }, mayLackRoutes }) => {
+    if (mayLackRoutes && isContinuing) return null;
     isContinuing = sums[outcome] > 0;
     return divide(sums[outcome], sums.count);
   });

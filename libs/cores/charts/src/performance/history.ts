@@ -62,7 +62,7 @@ export class PerformanceHistory {
   /** The map is ordered by the time of the last change, so that the entry that has changed most recently comes last. */
   readonly annotations = new Map<string, Annotations>();
   readonly snapshots = new Map<string, Snapshot>();
-  private uptimeDelayMs: number | undefined;
+  private startedAtUnixMs: number | undefined;
   private tickedAtUnixMs = Infinity;
   /** Maps each member to its total number of requests for unknown paths, as of the previous sample. */
   private unmatchedByNode = new Map<string, number>();
@@ -96,10 +96,12 @@ export class PerformanceHistory {
     this.tickedAtUnixMs = nowUnixMs;
     // The first 30 s after a restart do not count as uptime, because no requests can be counted in that time. The first
     // report of each route only gives the totals from which later reports are counted.
-    const isRestart = this.series.byteCount > 0;
-    this.uptimeDelayMs ??= isRestart ? 2 * STEP_MS : 0;
-    this.uptimeDelayMs -= Math.max(0, elapsedMs);
-    if (elapsedMs > 0 && this.uptimeDelayMs < 0) {
+    const startedAtUnixMs = (this.startedAtUnixMs ??= nowUnixMs);
+    // The saved figures may be restored only after the first tick.
+    const isCatchingUp =
+      Math.abs(nowUnixMs - startedAtUnixMs) <= 2 * STEP_MS &&
+      this.series.slots(UPTIME, { fromUnixMs: 0, untilUnixMs: startedAtUnixMs - STEP_MS }).length > 0;
+    if (elapsedMs > 0 && !isCatchingUp) {
       const times = { fromUnixMs: nowUnixMs - elapsedMs, untilUnixMs: nowUnixMs };
       this.series.add(UPTIME, { name: '', version: '', ...times, ...createSums(), count: elapsedMs });
     }
