@@ -62,7 +62,7 @@ export const availabilityFacts = (figures: Availability): [label: string, value:
 
 /** An outage whose beginning or end lies outside the known part of the period lasted `at least` that long. */
 export function formatOutage({ fromUnixMs, toUnixMs, cause, next }: Outage): string {
-  if (fromUnixMs === toUnixMs) return 'a moment';
+  if (fromUnixMs === toUnixMs) return next === 'unknown' ? 'length unknown' : 'a moment';
   const isCut = next === null || next === 'unknown' || cause.atUnixMs < fromUnixMs;
   return `${isCut ? 'at least ' : ''}${formatLength(toUnixMs - fromUnixMs)}`;
 }

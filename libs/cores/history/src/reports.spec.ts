@@ -87,6 +87,15 @@ test.each<[string, Partial<StoredHistory>, string]>([
   expect(figures(memberHistory('a', stored(life('a', UP), more), query()))).toBe(expected);
 });
 
+test.each([20, 30])(
+  'a failure that is the last sighting before unknown time counts once, in a period up to %d or 100',
+  (end) => {
+    const all = stored(life('a', UP, [20, 'DOWN'], [90, 'JOINING']), { terms: [term(0, 20), term(80, 100)] });
+    expect(figures(memberHistory('a', all, query()))).toBe('up 30, down 10, unknown 60, failures 1');
+    expect(memberHistory('a', all, query(0, end)).failureCount).toBe(Number(end > 20));
+  },
+);
+
 test('without known time there is no figure and no list', () => {
   const nothing = stored(life('a', UP), { terms: [] });
   expect(memberHistory('a', nothing, query()).availability).toBeNull();

@@ -28,7 +28,10 @@ export function timelineOf(spans: readonly Span[], coverage: readonly SeenTerm[]
     let before: Condition | null = null;
     for (const span of spans) {
       if (span.change.source !== known.source) continue;
-      if (isIn(known, span)) {
+      // The last thing that a group agrees on before it loses its quorum is often the failure that costs it the quorum.
+      const isLastSeen =
+        span.condition === 'down' && span.fromUnixMs === known.toUnixMs && contains(period, known.toUnixMs);
+      if (isIn(known, span) || isLastSeen) {
         const { fromUnixMs, toUnixMs } = overlapOf(span, known);
         const isContinued = span.fromUnixMs < fromUnixMs || span.condition === before || isRestoredDown(span);
         fill('off', fromUnixMs);
