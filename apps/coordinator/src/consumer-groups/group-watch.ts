@@ -2,8 +2,7 @@
 import type { Timers } from '@muster/base';
 import {
   BacklogJudge,
-  compareGroups,
-  listAbandonedGroups,
+  withAbandonedGroups,
   MemberReports,
   RemedyTurns,
   type ReportingMember,
@@ -102,10 +101,8 @@ export class GroupWatch {
   shown(name: string | null): ConsumerGroups {
     const { members, prefix } = this.options;
     const view = this.view(name);
-    const abandoned = listAbandonedGroups(members(), view.groups, prefix).filter(
-      ({ group }) => group === (name ?? group),
-    );
-    return { ...view, groups: [...abandoned, ...view.groups].toSorted(compareGroups) };
+    const groups = withAbandonedGroups(members(), view.groups, prefix);
+    return { ...view, groups: groups.filter(({ group }) => name === null || group === name) };
   }
 
   turn(nodeId: string, group: string): RemedyTurn {

@@ -1,7 +1,7 @@
 /** Derives past events, history and the state of services from the retained events and the current members. Pure. */
 import { redactStored } from '@muster/base';
 import { historyOf, minutesOf, pageOf, pastQuery, type PastQuery, refuseForeign, type Turn } from '@muster/cluster-api';
-import { MemberReports } from '@muster/consumption';
+import { MemberReports, withAbandonedGroups } from '@muster/consumption';
 import {
   type ClusterEvent,
   type ClusterHistory,
@@ -91,7 +91,8 @@ export function overviewWithoutCoordinators(path: string, status: ClusterStatus,
       } satisfies CoordinatorsView;
     case '/cluster/groups': {
       const name = new URLSearchParams(path.split('?')[1]).get('group') || null;
-      const groups = new MemberReports(Object.values(status.membership)).merged([]);
+      const members = Object.values(status.membership);
+      const groups = withAbandonedGroups(members, new MemberReports(members).merged([]));
       return { kafkas: [], groups: groups.filter(({ group }) => name === null || group === name) };
     }
     default:

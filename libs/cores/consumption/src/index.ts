@@ -14,7 +14,7 @@ export { GroupJudge, POLL_OUTSIDE_MS } from './outside/group-judge.js';
 export { KafkaJudge } from './outside/kafka-judge.js';
 export { type Doubt } from './outside/partition-track.js';
 export type { GroupReading, KafkaReading, Owner, PartitionReading, Recognise } from './outside/reading.js';
-export { compareGroups, listAbandonedGroups, MemberReports, type ReportingMember } from './member-reports.js';
+export { withAbandonedGroups, MemberReports, type ReportingMember } from './member-reports.js';
 export { RemedyTurns } from './remedy-turns.js';
 export {
   type Death,

@@ -1,7 +1,7 @@
 import type { ConsumerGroup } from '@muster/contracts';
 import { checkNameOf, checkOf } from './check.js';
 import type { ConsumerVerdict } from './inside/consumer-judge.js';
-import { listAbandonedGroups, MemberReports } from './member-reports.js';
+import { MemberReports, withAbandonedGroups } from './member-reports.js';
 
 const STUCK: ConsumerVerdict = { state: 'stuck', cause: 'hanging', reason: 'it hangs' };
 const member = (nodeId: string, group: string, verdict: ConsumerVerdict, status = 'HEALTHY') => ({
@@ -81,7 +81,8 @@ test('a group whose consumers are all down stays listed, unless it is known othe
     { ...member('d', 'own-of-d', idle, 'DOWN'), isReplaced: true },
     member('e', 'coordinator-e', idle, 'DOWN'),
   ];
-  expect(listAbandonedGroups(members, [seen('main', 'billing')])).toMatchObject([
+  expect(withAbandonedGroups(members, [seen('main', 'billing')])).toMatchObject([
     { group: 'mail', state: 'unowned', members: ['a'] },
+    { group: 'billing', state: 'flowing' },
   ]);
 });

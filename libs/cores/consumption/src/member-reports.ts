@@ -85,14 +85,14 @@ export class MemberReports {
 }
 
 /** Worst first. */
-export const compareGroups = (a: ConsumerGroup, b: ConsumerGroup): number =>
+const compareGroups = (a: ConsumerGroup, b: ConsumerGroup): number =>
   RANK[a.state] - RANK[b.state] || (a.group < b.group ? -1 : 1);
 
 /**
- * The groups that only DOWN members have reported. Unless brokers are asked, nothing else knows of them. A coordinator's
+ * Adds the groups that only DOWN members have reported. Unless brokers are asked, nothing else knows of them. A coordinator's
  * own group is left out, because nobody is meant to take it over.
  */
-export function listAbandonedGroups(
+export function withAbandonedGroups(
   members: Iterable<ReportingMember>,
   known: readonly ConsumerGroup[],
   prefix = '',
@@ -102,9 +102,9 @@ export function listAbandonedGroups(
     .flatMap(({ nodeId, vitals }) => reportsIn(vitals?.checks ?? []).map(({ group }) => ({ group, nodeId })))
     .filter(({ group, nodeId }) => group !== `coordinator-${nodeId}`)
     .filter(({ group }) => !known.some((other) => isReportedAs(other.group, group, prefix)));
-  return Array.from(
+  const abandoned = Array.from(
     Map.groupBy(reports, ({ group }) => group),
-    ([group, own]) => ({
+    ([group, own]): ConsumerGroup => ({
       ...UNSEEN,
       group,
       state: 'unowned',
@@ -112,6 +112,7 @@ export function listAbandonedGroups(
       members: own.map(({ nodeId }) => nodeId).toSorted(),
     }),
   );
+  return [...known, ...abandoned].toSorted(compareGroups);
 }
 
 const UNSEEN: ConsumerGroup = {
