@@ -74,6 +74,32 @@ describeInBrowser('details', { count: 21, scene: 'oncall', hasQuietLogs: true },
     expect(page.url()).toContain('q=orders');
   });
 
+  test('work that is not observed is named on the page of its service, and no share of failures is claimed', async () => {
+    const page = await (await browser.newContext()).newPage();
+    const uncounted = 'Muster cannot see work that comes through the package socket.io.';
+    const names = ['perSecond', 'failedShare', 'p50Ms', 'p95Ms', 'meanMs'];
+    const json = {
+      key: 'service/search',
+      name: 'search',
+      fromUnixMs: 0,
+      untilUnixMs: 900_000,
+      stepMs: 15_000,
+      uncounted,
+      lines: Object.fromEntries(names.map((name) => [name, [null]])),
+      total: { count: 0, failed: 0, parts: [] },
+      rows: [],
+      calls: [],
+      errors: [],
+      rollouts: [],
+      lastRollout: null,
+      unobserved: [],
+    };
+    await page.route('**/cluster/performance?*', (route) => route.fulfill({ json }));
+    await page.goto(`${gateway.url}/ui/services/search`);
+    const section = page.locator('section', { hasText: uncounted });
+    expect(await section.innerText()).not.toMatch(/0%|No traffic/);
+  });
+
   test('a time tomorrow has its date', async () => {
     const page = await (await browser.newContext()).newPage();
     await page.route('**/why*', async (route) => {

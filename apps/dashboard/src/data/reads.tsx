@@ -43,7 +43,8 @@ export interface Reading<T> {
   readonly again: () => void;
 }
 
-const RETRY_MS = 2000;
+/** The pause before a retry doubles up to the read's interval, so that a struggling server gets no more than usual. */
+const RETRY_MS = { min: 2000, max: 15_000 };
 /** A repeated read fails after this time, or after its interval, so that a hanging one cannot hide that data is old. */
 const POLL_MS_MAX = 10_000;
 
@@ -73,7 +74,8 @@ export const queryOptionsOf = (path: string | null, { subject, everyMs = 0, seri
   refetchOnWindowFocus: everyMs > 0,
   refetchOnReconnect: false,
   retry: (_: number, { statusCode }: Fault) => everyMs > 0 || statusCode === 0 || statusCode >= 500,
-  retryDelay: subject === null ? Math.max(everyMs, RETRY_MS) : RETRY_MS,
+  retryDelay: (failureCount: number) =>
+    Math.min(subject === null ? RETRY_MS.max : RETRY_MS.min * 2 ** failureCount, everyMs || RETRY_MS.max, RETRY_MS.max),
   placeholderData: <T,>(last: T | undefined, of: { readonly queryKey: readonly unknown[] } | undefined) =>
     path !== null && of?.queryKey[0] === series ? last : undefined,
 });

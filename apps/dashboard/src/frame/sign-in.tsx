@@ -1,4 +1,4 @@
-/** A sign-in dialog, shown when reading requires it or the session has ended. The page behind it stays put. */
+/** A sign-in dialog, shown when reading requires it or the session has ended. The address stays the same. */
 import { asSentence, withStop } from '@muster/explain';
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import { useLink } from '../data/hooks.js';

@@ -30,6 +30,8 @@ export function TimeAxis({
     <p className={styles.axis} aria-hidden="true">
       {ticks.map((unixMs) => {
         const share = (unixMs - fromUnixMs) / (untilUnixMs - fromUnixMs);
+        // Moved inwards, a label with seconds would touch its neighbour on a phone.
+        if (hasSeconds && share > 0.93) return null;
         return (
           <span key={unixMs} style={{ left: `${100 * share}%` }}>
             {/* A label at the right edge moves inwards, so that it does not widen the page. */}

@@ -37,7 +37,7 @@ export const Services = memo(function Services({ problems, folded, isUnfolded, o
               <span className={styles.why}>
                 {capital(label)}
                 {service.isCause && ', and the cause'}
-                {isWell ? '' : `: ${reason}`}
+                {isWell ? '' : `: ${reason.replace(`${name}: `, '')}`}
               </span>
               <span className={styles.count}>
                 {expectedCount === 0 ? '' : `${servingCount} of ${expectedCount} serving`}

@@ -53,10 +53,14 @@ export function ServicePage({ name }: Named): ReactNode {
     some?.filter((one) => concerns(one, name) && one.partOf === undefined),
   );
   if (!isKnown) return <Page title={name} headline={name} />;
+  const hasOnlyJobs = service === undefined && performance?.jobs !== undefined;
+  const state = hasOnlyJobs
+    ? 'runs only jobs'
+    : `${service === undefined ? 'has' : 'is'} ${serviceStatusOf(service)[1]}`;
   const heading = {
-    headline: `${name} ${service === undefined ? 'has' : 'is'} ${serviceStatusOf(service)[1]}.`,
+    headline: `${name} ${state}.`,
     rest: service?.faultyCount ? `${service.servingCount} of ${service.expectedCount} serving.` : '',
-    lead: leadOf(service, open),
+    lead: hasOnlyJobs ? '' : leadOf(service, open),
   };
   return (
     <Page

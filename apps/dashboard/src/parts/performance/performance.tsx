@@ -94,7 +94,9 @@ export function PerformanceSections({
           </p>
         )}
         {covered < minutes && covered >= 60 && <p className={styles.chosen}>Nothing older is recorded.</p>}
-        {hasFigures(value) ? null : <p className={styles.quiet}>No traffic was reported in this period.</p>}
+        {hasFigures(value) || value.uncounted ? null : (
+          <p className={styles.quiet}>No traffic was reported in this period.</p>
+        )}
         <Charts of={value} plots={performancePlotsOf(value)} problems={problems} />
       </Section>
       <Tables of={value} problems={problems} withRow={withRow} />
