@@ -53,6 +53,7 @@ export const isOfRollout = ({ tags }: Pick<Beat, 'tags'>, { version, track }: Ro
 interface CurrentRollout {
   readonly newest: SeenVersion;
   readonly previous: SeenVersion;
+  readonly firstHeardMs: number;
   readonly test: VersionTest;
   readonly warmUps: WarmUps;
   /** The life cycle is held from the start of the new version, and is open while that version is blamed. */
@@ -123,7 +124,9 @@ export class Rollouts {
     const comparison = newest.record.compare((isFix ? target : previous).record, work);
     // The trouble may have begun while the old version was not heard.
     const isEndKnown = previous.hasLeft || newest.startedMs - previous.lastSeenMs <= OPENING_MS;
-    return comparison === 'worse' && !isEndKnown ? 'unknown' : comparison;
+    // The new version may have done well while it was not heard.
+    const isStartKnown = this.rollout.firstHeardMs - newest.startedMs <= OPENING_MS || work.isSideBySide === true;
+    return comparison === 'worse' && !(isEndKnown && isStartKnown) ? 'unknown' : comparison;
   }
 
   describeLatest(nowMs: number): Rollout | null {
@@ -183,6 +186,7 @@ export class Rollouts {
     this.rollout = {
       newest,
       previous,
+      firstHeardMs: added.lastSeenMs,
       test: new VersionTest(),
       warmUps: new WarmUps(),
       lifeCycle: new LifeCycle(),

@@ -8,9 +8,12 @@ test.each([12, 26, 44, 700_048, 700_104])(
   },
 );
 
-test.each([7, 27, 59, 810_363, 820_239])('a leader that has lost records claims no more, with seed %i', (seed) => {
-  expect(simulateClaims({ seed })).toMatchObject({ violations: [], counts: { forgetting: 1 } });
-});
+test.each([7, 27, 59, 810_363, 820_239, 901_647])(
+  'a leader that has lost records claims no more, with seed %i',
+  (seed) => {
+    expect(simulateClaims({ seed })).toMatchObject({ violations: [], counts: { forgetting: 1 } });
+  },
+);
 
 test.each([
   ['refuses requests', 92],
