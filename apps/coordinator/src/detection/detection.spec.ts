@@ -57,6 +57,7 @@ function world() {
     vitals: () => null,
     doubtReason: () => '',
     backlog: () => null,
+    sharedIds: () => ({}),
     incarnation: () => null,
     latest: () => undefined,
     size: 0,

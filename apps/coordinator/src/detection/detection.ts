@@ -44,6 +44,7 @@ export interface DetectionOptions {
     | 'why'
     | 'doubtReason'
     | 'backlog'
+    | 'sharedIds'
     | 'incarnation'
     | 'latest'
     | 'size'
@@ -190,6 +191,10 @@ export class Detection {
 
   backlog(): Backlog | null {
     return this.options.observer.backlog(this.options.timers.nowMs());
+  }
+
+  sharedIds(): Record<string, string> {
+    return this.options.observer.sharedIds(this.options.timers.nowMs());
   }
 
   private now(): Now {

@@ -102,6 +102,15 @@ export class DuplicateIds {
     };
   }
 
+  /** Maps each node id under which two processes beat at present to their addresses. */
+  listLive(nowMs: number): Record<string, string> {
+    const live = [...this.kept.keys()].flatMap((nodeId) => {
+      const duplicate = this.get(nodeId, nowMs);
+      return duplicate?.isLive ? [[nodeId, addressesOf(duplicate.older, duplicate.newer)] as const] : [];
+    });
+    return Object.fromEntries(live);
+  }
+
   forget(nodeId: string): void {
     this.kept.delete(nodeId);
   }

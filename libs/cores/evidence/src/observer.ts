@@ -106,6 +106,10 @@ export class Observer {
   }
 
   /** The evidence behind a member's state; null if it is no member. */
+  sharedIds(nowMs: number): Record<string, string> {
+    return this.facts.duplicateIds.listLive(nowMs);
+  }
+
   why(nodeId: string, now: Now): Why | null {
     const own = { lastVerdict: this.verdicts.get(nodeId), withheld: this.withheld.get(nodeId) };
     return whyOf(nodeId, this.facts, this.options, own, now);

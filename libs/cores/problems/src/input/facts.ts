@@ -70,6 +70,8 @@ export interface Facts {
   readonly backlog?: { readonly cause: 'stalls' | 'bus'; readonly forMs: number } | null;
   /** The limits of the coordinator that keep something unwatched. */
   readonly limits?: readonly ReachedLimit[];
+  /** Maps each node id under which two processes beat to their addresses, with the older process first. */
+  readonly sharedIds?: Readonly<Record<string, string>>;
   readonly restart?: Restart | undefined;
   /** The configured minimum number of members for each service. The setting overrides the members' `minMembers` tag. */
   readonly minMembers: Readonly<Record<string, number>>;

@@ -132,7 +132,7 @@ function accountsFor(symptom: Symptom, caller: CallsSymptom, hasOtherExplanation
   // member that was away.
   if (isOf(symptom, ...FAILED_REQUEST_KINDS)) return !caller.isUnconnected || caller.target.excused.length > 0;
   if (symptom.kind === 'member') {
-    if (symptom.condition === 'weak') return false;
+    if (symptom.condition === 'weak' || symptom.condition === 'doubled') return false;
     if (symptom.condition === 'marked') return true;
   } else if (!MISSING_MEMBER_KINDS.includes(symptom.kind)) {
     return false;

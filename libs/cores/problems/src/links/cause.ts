@@ -212,7 +212,7 @@ export interface RecoveryCause extends BaseCause<'recovery'> {
 }
 
 /** Lists the kinds of cause that are a condition of some members of one service. */
-export type MemberKind = 'damped' | 'stalls' | 'lost' | 'marked' | 'back' | 'not-ready' | 'weak';
+export type MemberKind = 'damped' | 'stalls' | 'lost' | 'marked' | 'back' | 'not-ready' | 'doubled' | 'weak';
 /** Lists the kinds of a service's symptoms that become their own cause if nothing else explains them. */
 export type PlainKind =
   | 'crash'

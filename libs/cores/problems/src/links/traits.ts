@@ -143,6 +143,7 @@ export const CAUSE_TRAITS = {
   marked: { ...USUAL, priority: 5 },
   back: { ...USUAL, listedAs: 'members' },
   'not-ready': { ...USUAL, listedAs: 'members' },
+  doubled: { ...USUAL, listedAs: 'members', verdict: { kind: 'degraded', fault: undefined } },
   weak: { ...USUAL, listedAs: 'none' },
   limit: USUAL,
   shortage: { ...USUAL, listedAs: 'members' },

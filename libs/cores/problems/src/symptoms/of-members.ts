@@ -43,6 +43,9 @@ function judgeMember(member: Watched, key: string, context: Context): Judgement 
   const mark = member.failing?.cause === 'stuck' ? undefined : member.failing;
   const isMarkLasting = mark !== undefined && facts.nowUnixMs - mark.sinceUnixMs >= facts.graceMs;
   if (status === 'JOINING' && isMarkLasting) return { condition: 'not-ready', isMaterial: true };
+  // The newer of two processes with one node id looks like a restart, although nothing has gone down.
+  const isDoubled = mark === undefined && status !== 'SUSPECT' && Object.hasOwn(facts.sharedIds ?? {}, member.nodeId);
+  if (isDoubled) return { condition: 'doubled', isMaterial: true };
   if (isBack(member)) return judgeReturnedMember(member, key, context);
   // A failure mark for errors is ignored here, because the failing routes get symptoms of their own.
   if (mark !== undefined && mark.cause !== 'errors') {

@@ -107,9 +107,10 @@ export interface DependencySymptom extends Base {
  * - `marked`: the member fails a check, cannot be reached, or is slower than its peers.
  * - `back`: the member runs again after a failure, and is not admitted yet.
  * - `not-ready`: the member has started, and keeps failing before it is admitted.
+ * - `doubled`: an older process still runs under the member's node id, and gets no requests.
  * - `weak`: the member's health score is low.
  */
-export type Condition = 'damped' | 'stalls' | 'down' | 'suspect' | 'marked' | 'back' | 'not-ready' | 'weak';
+export type Condition = 'damped' | 'stalls' | 'down' | 'suspect' | 'marked' | 'back' | 'not-ready' | 'doubled' | 'weak';
 
 export interface MemberSymptom extends OfMember {
   readonly kind: 'member';

@@ -7,6 +7,7 @@ import {
   formatNumber,
   formatSeconds,
   NO_LAST_WORDS,
+  plain,
   remedies,
   together,
 } from '@muster/explain';
@@ -187,6 +188,23 @@ export const wordNotReady: Wording<'not-ready'> = (cause, { facts }) => {
     title: formatMembersTitle(cause.service, members, ['is not becoming ready', 'are not becoming ready']),
     reason: attributeSentence(example, members, quoteStored(example.failing?.detail)),
     advice: adviseOnMember(example),
+  };
+};
+
+export const wordDoubled: Wording<'doubled'> = (cause, { facts }) => {
+  const { members, example } = findConcerned(cause, facts);
+  const addresses = plain(facts.sharedIds?.[example.nodeId] ?? '');
+  return {
+    title: formatMembersTitle(cause.service, members, [
+      'is the node id of two processes',
+      'are node ids of two processes each',
+    ]),
+    reason: attributeSentence(
+      example,
+      members,
+      `They run at ${addresses}. Only the newer one, at the second address, is watched and gets requests.`,
+    ),
+    advice: 'Give each machine a host name of its own, or each process its own MUSTER_NODE_ID, and restart them.',
   };
 };
 

@@ -67,6 +67,7 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   marked: members.wordMarked,
   back: members.wordBack,
   'not-ready': members.wordNotReady,
+  doubled: members.wordDoubled,
   weak: members.wordWeak,
   limit: withRelease(members.wordLimit),
   shortage: members.wordShortage,

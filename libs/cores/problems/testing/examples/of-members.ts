@@ -72,6 +72,9 @@ export const OF_MEMBERS: readonly Example[] = [
     (shop) => shop.mark('orders-1', 'JOINING', 'search-index: not loaded'),
     70,
   ),
+  inShop('doubled', 'Two machines were cloned with their host name.', (shop) => {
+    shop.facts = { ...shop.facts, sharedIds: { 'orders-1': 'http://10.0.0.4:3000 and http://10.0.0.5:3000' } };
+  }),
   inShop(
     'weak',
     'All members of a service are short of CPU.',
