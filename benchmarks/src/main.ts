@@ -16,6 +16,7 @@ import type { ScaleOptions } from './scale/scale.js';
 import { addOverloadBenchmark } from './overload/commands.js';
 import { addPagingBenchmarks } from './paging/commands.js';
 import { addShopBenchmarks } from './shop/commands.js';
+import { addWideBenchmark } from './wide/commands.js';
 import { runInsideWithKafka } from './with-kafka.js';
 
 const count = (text: string): number => {
@@ -59,6 +60,7 @@ const program = new Command('bench')
   .showHelpAfterError();
 
 addHeadlineBenchmark(program, someOf);
+addWideBenchmark(program, count, someOf);
 
 program
   .command('pipeline')

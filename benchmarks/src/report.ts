@@ -35,7 +35,7 @@ export function spread(
   return { n: sorted.length, p50: rank(0.5), p90: rank(0.9), p95: rank(0.95), p99: rank(0.99), max: sorted.at(-1)! };
 }
 
-const show = (value: number | undefined): string => {
+export const formatFigure = (value: number | undefined): string => {
   if (value === undefined) return '';
   return Math.abs(value) >= 100 || Number.isInteger(value)
     ? Math.round(value).toLocaleString('en-US')
@@ -49,31 +49,28 @@ export function toTable(report: BenchReport): string {
     row.metric,
     row.unit,
     String(row.n),
-    show(row.value),
-    show(row.p50),
-    show(row.p90),
-    show(row.p95),
-    show(row.p99),
-    show(row.max),
+    formatFigure(row.value),
+    formatFigure(row.p50),
+    formatFigure(row.p90),
+    formatFigure(row.p95),
+    formatFigure(row.p99),
+    formatFigure(row.max),
     row.pauseTolerated ?? '',
     row.peer ?? '',
   ]);
   const kept = header.map((_, column) => column < 4 || rows.some((row) => row[column] !== ''));
   const lines = [header, ...rows].map((row) => row.filter((_, column) => kept[column]));
-  const widths = lines[0]!.map((_, column) => Math.max(...lines.map((line) => line[column]!.length)));
-  const textual = (column: number): boolean => column < 3;
-  const draw = (line: string[]): string =>
+  const conditions = Object.entries(report.conditions).map(([name, value]) => `  ${name}: ${value}`);
+  return [report.bench, ...conditions, '', ...drawTable(lines)].join('\n');
+}
+
+/** The first line is the header. The first three columns hold text, and the others numbers. */
+export function drawTable([header = [], ...rows]: readonly (readonly string[])[]): string[] {
+  const widths = header.map((title, column) => Math.max(title.length, ...rows.map((row) => row[column]!.length)));
+  const draw = (line: readonly string[]): string =>
     line
-      .map((cell, column) => (textual(column) ? cell.padEnd(widths[column]!) : cell.padStart(widths[column]!)))
+      .map((cell, column) => (column < 3 ? cell.padEnd(widths[column]!) : cell.padStart(widths[column]!)))
       .join('  ')
       .trimEnd();
-  const conditions = Object.entries(report.conditions).map(([name, value]) => `  ${name}: ${value}`);
-  return [
-    `${report.bench}`,
-    ...conditions,
-    '',
-    draw(lines[0]!),
-    widths.map((width) => '-'.repeat(width)).join('  '),
-    ...lines.slice(1).map(draw),
-  ].join('\n');
+  return [draw(header), widths.map((width) => '-'.repeat(width)).join('  '), ...rows.map(draw)];
 }

@@ -1,5 +1,5 @@
 /** The heartbeat of a typical member, for benchmarks that simulate thousands. */
-import type { Beat, CallReport, Histogram } from '@muster/contracts';
+import type { Beat, CallReport, Histogram, Results } from '@muster/contracts';
 
 export const nodeIdOf = (position: number): string => `payments-worker-${position}`;
 export const INCARNATION = 1_795_218_000_123_456;
@@ -20,6 +20,25 @@ export const durationsOf = (seq: number): Histogram[] =>
     from: 6,
     n: `3,41,${90 * seq},870,512,96,17,4,0,1`,
   }));
+
+const SERVICE_MEMBERS = 10;
+export const nameService = (position: number): string => `service-${Math.floor(position / SERVICE_MEMBERS)}`;
+
+/** Every other service fails one of its routes on the database, from the heartbeat `failsFromSeq` on. */
+export function resultsOf(position: number, seq: number, failsFromSeq: number): Results {
+  const calm = { count: 100 * seq, failed: 0, durations: durationsOf(seq), calls: FIVE_TARGETS };
+  const seconds = seq - failsFromSeq + 1;
+  if (seconds < 1 || Math.floor(position / SERVICE_MEMBERS) % 2 === 1) return calm;
+  const [via = '', n, total] = [TARGETS[0], 20 * Math.min(10, seconds), 20 * seconds];
+  const streak = { failed: n, streak: total, streakMs: 1000 * seconds, lastMs: 0 };
+  const failures = { ...streak, code: 'ECONNREFUSED', class: 'connect', error: 'Error: connect ECONNREFUSED' };
+  return {
+    ...calm,
+    failed: total,
+    routes: [{ route: 'GET /api/orders/:id/part5', n, total, failures: { ...failures, code: '500', via } }],
+    calls: [{ to: via, n, ms: 1, failures }, ...FIVE_TARGETS.slice(1)],
+  };
+}
 
 export function beatOf(position: number, seq: number, intervalMs: number): Beat {
   return {

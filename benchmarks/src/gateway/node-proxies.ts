@@ -1,10 +1,10 @@
 /** Minimal proxies without discovery, retries or metrics: `node node-proxies.js KIND PORT BACKEND…`. */
-import { Agent, createServer } from 'node:http';
+import { Agent, createServer, request as sendRequest } from 'node:http';
 import { connect, createServer as createTcpServer, type Server } from 'node:net';
 import { createProxyServer } from 'http-proxy-3';
 import { type Dispatcher, Pool } from 'undici';
 
-const PROXIES = { library, undici, batched, bytes };
+const PROXIES = { library, pipe, undici, batched, bytes };
 export type NodeProxy = keyof typeof PROXIES;
 
 const ADDED_TO_REQUEST = ['x-forwarded-proto', 'http', 'x-forwarded-prefix', '/api', 'Via', '1.1 muster-gateway'];
@@ -14,6 +14,18 @@ function library(backends: readonly URL[]): Server {
   const agent = new Agent({ keepAlive: true });
   const next = inTurn(backends.map((target) => createProxyServer({ target, agent, xfwd: true })));
   return createServer((request, response) => next().web(request, response, {}, () => response.destroy()));
+}
+
+/** Node's own server and client, with both bodies piped. */
+function pipe(backends: readonly URL[]): Server {
+  const [agent, next] = [new Agent({ keepAlive: true }), inTurn(backends)];
+  return createServer((request, response) => {
+    const { url: path, method, headers } = request;
+    const forwarded = sendRequest(next(), { path, method, headers, agent }, (answer) =>
+      answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
+    );
+    request.pipe(forwarded.on('error', () => response.destroy()));
+  });
 }
 
 /** The gateway's HTTP server and client with nothing between them. Forwards no request bodies. */

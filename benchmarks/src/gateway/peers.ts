@@ -140,6 +140,8 @@ const inNode = (name: string, kind: NodeProxy, version = (): string => ''): Peer
     ),
 });
 
+export const PLAIN_PIPE = inNode('a pipe in Node', 'pipe');
+
 export const NODE_PEERS: readonly Peer[] = [
   inNode('http-proxy-3', 'library', () => packageVersion('http-proxy-3')),
   inNode('node:http and undici alone', 'undici'),

@@ -3,6 +3,7 @@
  * every coordinator, and checks its lanes with every sixth beat. Unlike agents, they share one connection to the bus,
  * have no probe port, and open lost lanes again only on a signal: on one machine their retries at a closed port would starve
  * the cluster. After SIGUSR2 they retry like agents, and after SIGHUP like agents that ignore `reconnectSpreadMs`.
+ * After SIGWINCH, half of the services fail on their database.
  */
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,7 +17,7 @@ import {
   LANE_PROTOCOL,
 } from '@muster/contracts';
 import { createMessageBus } from '@muster/messaging';
-import { beatOf, durationsOf, FIVE_TARGETS, INCARNATION, nodeIdOf } from '../sample-beat.js';
+import { beatOf, INCARNATION, nameService, nodeIdOf, resultsOf } from '../sample-beat.js';
 
 export interface FleetSetup {
   readonly from: number;
@@ -28,6 +29,8 @@ export interface FleetSetup {
   readonly compact: boolean;
   /** Each member reports calls to five targets. */
   readonly calls: boolean;
+  /** The members belong to services of ten each, and not all to one. */
+  readonly hasServices?: boolean;
 }
 
 const INTERVAL_MS = 1000;
@@ -42,7 +45,9 @@ const BACK_OFF = { pauseMsMin: 5000, pauseMsMax: 5000 };
 const WELCOME_MS_MAX = 2000;
 const UPGRADE = `GET ${LANE_PATH} HTTP/1.1\r\nHost: fleet\r\nConnection: Upgrade\r\nUpgrade: ${LANE_PROTOCOL}\r\n\r\n`;
 
-const { from, count, busUrl, coordinators, checked, compact, calls } = JSON.parse(process.argv[2]!) as FleetSetup;
+const { from, count, busUrl, coordinators, checked, compact, calls, hasServices } = JSON.parse(
+  process.argv[2]!,
+) as FleetSetup;
 const bus = createMessageBus(busUrl, { clientId: `fleet-${from}` });
 const members = Array.from({ length: count }, (_, at) => ({ position: from + at, lanes: new Map<string, Socket>() }));
 const lineOf = (message: object): string => `${JSON.stringify({ v: 1, ...message })}\n`;
@@ -50,6 +55,7 @@ type Member = (typeof members)[number];
 /** The lanes that are being opened again, by position and URL. */
 const redialling = new Set<string>();
 let spreadMs = 0;
+let failsFromSeq = Infinity;
 
 async function openLanes(): Promise<void> {
   for (let at = 0; at < count; at += DIALS_AT_ONCE)
@@ -112,7 +118,8 @@ function beatGroup(turn: number): void {
     .filter(({ position }) => position % GROUPS === turn % GROUPS)
     .map(({ position, lanes }, at) => {
       const beat: Beat = Object.assign(beatOf(position, seq, INTERVAL_MS), own);
-      if (calls) beat.results = { count: 100 * seq, failed: 0, durations: durationsOf(seq), calls: FIVE_TARGETS };
+      if (calls) beat.results = resultsOf(position, seq, failsFromSeq);
+      if (hasServices) beat.service = nameService(position);
       if ((at + seq) % LANE_CHECK_BEATS === 0) {
         const line = lineOf({ kind: 'beat', beat });
         const urls = (at + seq) % KEEP_LANE_BEATS === 0 ? coordinators : checked;
@@ -128,6 +135,7 @@ process.on('SIGHUP', () => redialAll(0));
 await openLanes();
 const startedMs = performance.now();
 let turns = 0;
+process.on('SIGWINCH', () => (failsFromSeq = 1 + Math.ceil(turns / GROUPS)));
 setInterval(() => {
   // A late timer must not slow the members down.
   const due = Math.round(((performance.now() - startedMs) * GROUPS) / INTERVAL_MS);

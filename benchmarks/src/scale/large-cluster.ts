@@ -15,6 +15,8 @@ export const SERVICES = 4;
 export const CHECKED = availableParallelism() >= 4 ? 3 : 1;
 export const WAIT_MS_MAX = 300_000;
 
+type Beats = Pick<FleetSetup, 'compact' | 'calls' | 'hasServices'>;
+
 export class LargeCluster {
   readonly gateway: Service;
   private readonly fleets: Service[] = [];
@@ -24,7 +26,7 @@ export class LargeCluster {
     readonly group: CoordinatorGroup,
     readonly gatewayUrl: string,
     readonly members: number,
-    beats: Pick<FleetSetup, 'compact' | 'calls'>,
+    beats: Beats,
   ) {
     const { busUrl, urls: coordinators } = group;
     this.gateway = Service.start('gateway', [programOf('gateway')], {
@@ -51,10 +53,10 @@ export class LargeCluster {
     }
   }
 
-  static async start(members: number, beats: Pick<FleetSetup, 'compact' | 'calls'>): Promise<LargeCluster> {
+  static async start(members: number, beats: Beats, coordinatorCount = 3): Promise<LargeCluster> {
     const room = String(Math.max(10_000, members));
     const env = { MUSTER_COORDINATOR_MEMBERS_MAX: room, MUSTER_COORDINATOR_LANES_MAX: room };
-    const group = await CoordinatorGroup.start({ count: 3, isApart: false, env });
+    const group = await CoordinatorGroup.start({ count: coordinatorCount, isApart: false, env });
     return new LargeCluster(group, `http://127.0.0.1:${await freePort()}`, members, beats);
   }
 
@@ -88,6 +90,11 @@ export class LargeCluster {
   /** Lets the members open their lost lanes again. Agents of earlier releases do not spread out. */
   redial(spreads: boolean): void {
     for (const fleet of this.fleets) fleet.child.kill(spreads ? 'SIGUSR2' : 'SIGHUP');
+  }
+
+  /** Lets half of the services fail. */
+  fail(): void {
+    for (const fleet of this.fleets) fleet.child.kill('SIGWINCH');
   }
 
   async stop(): Promise<void> {

@@ -1,0 +1,70 @@
+/** Measures what one use of a feature costs the processes that take part in it. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
+import { programOf } from '@muster/test-cluster';
+import { cpuSecondsOf, memoryOf, processTree, threadsOf } from '../processes.js';
+import { printProgress } from '../progress.js';
+import { spread } from '../report.js';
+import type { Cost } from './ranking.js';
+
+export interface Use {
+  /** The median of so many runs counts, after one that warms up. With 1, nothing warms up. Default: 3. */
+  readonly runs?: number;
+  /** One run uses the feature so often. Default: 1. */
+  readonly count?: number;
+}
+
+const sumCpuMs = (pids: readonly number[]): number =>
+  1000 * pids.flatMap(threadsOf).reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);
+
+/** The commands that a benchmark runs have ended before they can be asked, so their parent tells their time. */
+const readEndedCpuMs = (): number =>
+  1000 * (cpuSecondsOf([process.pid], { withEndedChildren: true }) - cpuSecondsOf([process.pid]));
+
+/** Counts these processes with their descendants, and the commands that `work` runs. `work` may return a remark. */
+export async function measure(
+  rootPids: readonly number[],
+  work: () => Promise<string | void>,
+  { runs = 3, count = 1 }: Use = {},
+): Promise<Cost> {
+  const pids = rootPids.flatMap(processTree);
+  const readCpuMs = (): number => sumCpuMs(pids) + readEndedCpuMs();
+  const samples: Omit<Cost, 'memoryBytes'>[] = [];
+  if (runs > 1) await work();
+  while (samples.length < runs) {
+    printProgress(`wide: run ${samples.length + 1} of ${runs}`);
+    const [fromCpuMs, fromMs] = [readCpuMs(), performance.now()];
+    const remark = (await work()) ?? undefined;
+    samples.push({ wallMs: (performance.now() - fromMs) / count, cpuMs: (readCpuMs() - fromCpuMs) / count, remark });
+  }
+  return {
+    cpuMs: spread(samples.map(({ cpuMs }) => cpuMs)).p50,
+    wallMs: spread(samples.map(({ wallMs }) => wallMs)).p50,
+    memoryBytes: pids.reduce((sum, pid) => sum + memoryOf(pid).pssBytes, 0),
+    remark: samples.at(-1)?.remark,
+  };
+}
+
+/** Reads the whole answer, and returns a remark if it is no success. */
+export async function get(url: string): Promise<string | undefined> {
+  const response = await fetch(url);
+  await response.arrayBuffer();
+  return response.ok ? undefined : `answered ${response.status}`;
+}
+
+/** The exit code 4 means that the command has worked, and has found a problem. */
+const GOOD_CODES = [0, 4];
+
+/** Runs `muster`, and returns how much it has printed, or why it has failed. */
+export async function runMuster(args: readonly string[]): Promise<string> {
+  const child = spawn(process.execPath, [programOf('cli'), ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
+  const [printed, complaint, [code]] = await Promise.all([
+    text(child.stdout),
+    text(child.stderr),
+    once(child, 'close'),
+  ]);
+  return GOOD_CODES.includes(code)
+    ? `${printed.split('\n').length - 1} lines`
+    : `failed: ${complaint.slice(0, 60).trim()}`;
+}
