@@ -1,4 +1,5 @@
 /** Packing changes where records are, and nothing that a reader or a writer sees. */
+import { createHash } from 'node:crypto';
 import { until } from '@muster/testing';
 import { Conversion } from '../src/blocks/conversion.js';
 import { pack, RECENT, UNCONVERTED } from '../src/blocks/pack.js';
@@ -68,6 +69,36 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
           q,
           await countOf(database, `log_record WHERE message ILIKE '%${q}%'`),
         ]);
+    });
+
+    test.each([
+      [
+        'base64',
+        300,
+        (n: number) => createHash('shake256', { outputLength: 1500 }).update(String(n)).digest('base64'),
+        1,
+      ],
+      [
+        'base64',
+        700,
+        (n: number) => createHash('shake256', { outputLength: 1500 }).update(String(n)).digest('base64'),
+        1,
+      ],
+      ['stack traces', 300, (n: number) => `at step${n} (/app/layer.js:${n})\n`.repeat(100).slice(0, 2000), 24],
+    ])('%s in %i long lines is found by any part, in rows and in blocks', async (_, count, makeLine, blockCount) => {
+      await makePartitions();
+      await store(
+        database,
+        recordsOf(count, (n) => ({ message: makeLine(n), service: 'hooks', level: 'info', timeUnixMs: n })),
+      );
+      for (const isPacked of [false, true]) {
+        if (isPacked) await packRecent(database);
+        for (const n of [0, 123, count - 1]) {
+          const { items } = await new LogReader(database).logs({ q: makeLine(n).slice(1000, 1060), limit: 10 });
+          expect(items.map(({ message }) => message)).toEqual([makeLine(n)]);
+        }
+      }
+      expect(await countOf(database, 'log_block')).toBe(blockCount);
     });
 
     test('accents match composed or not, and each sigma the others: in rows, in blocks and in a tail', async () => {

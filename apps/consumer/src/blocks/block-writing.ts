@@ -17,9 +17,9 @@ const TERMS_MIN = 512;
 /** What a row of `log_id`, a term and a row of `log_block` take on disk, with their indexes. */
 export const DISK_BYTES = { id: 85, term: 7, block: 1000 };
 
-/** The ten parameters of `selectSlices`; the first holds the ids. Slices below `bytesMin` get no terms. */
-export function sliceParameters(slices: readonly Slice[], bytesMin = 0): unknown[] {
-  const terms = slices.map((slice) => (slice.bytes < bytesMin ? new Int32Array() : termsOf(slice)));
+/** The ten parameters of `selectSlices`; the first holds the ids. Only those that become blocks get terms. */
+export function sliceParameters(slices: readonly Slice[], isBlock = (_slice: Slice): boolean => true): unknown[] {
+  const terms = slices.map((slice) => (isBlock(slice) ? termsOf(slice) : new Int32Array()));
   let [last, lastTerm] = [0, 0];
   const bounds = slices.map(({ entries }, index) => ({
     service: entries[0]!.service,

@@ -9,13 +9,21 @@ const VALUE = `value #>> '{}'`;
 export const matchesRule = ({ namePattern, valuePattern, text }: AttributeRule, bind: Bind): string =>
   hasAttribute(text, `key ~ ${bind(namePattern)} AND ${VALUE} ~ ${bind(valuePattern)}`, bind);
 
+/** `->>` is several times as fast as `json_each`, but gives no text for a null, and the JSON of an object or an array. */
 export const equalsAttribute = ({ name, value }: AttributeFilter, bind: Bind): string =>
-  hasAttribute(value, `key = ${bind(name)} AND coalesce(${VALUE}, 'null') = ${bind(value)}`, bind);
+  /^(?:null$|[[{])/.test(value)
+    ? hasAttribute(value, `key = ${bind(name)} AND coalesce(${VALUE}, 'null') = ${bind(value)}`, bind)
+    : `(attributes::json ->> ${bind(name)}::text) = ${bind(value)}`;
+
+/** Returns a part of this text that the JSON of an attribute with it has too, in lower case. */
+const findPlainWord = (text: string): string =>
+  text
+    .split(/[^0-9A-Za-z]/)
+    .reduce((longest, word) => (word.length > longest.length ? word : longest))
+    .toLowerCase();
 
 /** Parsing is slow, so most records are ruled out by a word of the value first. SQL may have stored any JSON. */
-function hasAttribute(text: string, condition: string, bind: Bind): string {
-  const word = text.split(/[^0-9A-Za-z]/).reduce((longest, one) => (one.length > longest.length ? one : longest));
-  return `CASE WHEN lower(attributes::text COLLATE "C") LIKE ${bind(`{%${word.toLowerCase()}%`)}
+const hasAttribute = (text: string, condition: string, bind: Bind): string =>
+  `CASE WHEN lower(attributes::text COLLATE "C") LIKE ${bind(`{%${findPlainWord(text)}%`)}
     THEN EXISTS (SELECT FROM json_each(attributes::json) WHERE json_typeof(value) NOT IN ('object', 'array') AND ${condition})
     ELSE false END`;
-}

@@ -15,7 +15,15 @@ import { queryRows } from '../database/query-rows.js';
 import { queryTimeout } from './answers.js';
 import { encodeCursor } from './cursor.js';
 import type { EventFilter, LogFilter, Page } from './filters.js';
-import { countMatches, type LogRow, newestMatches, type Run, storedServices } from './log-search.js';
+import {
+  beginCount,
+  type CountSoFar,
+  finishCount,
+  type LogRow,
+  newestMatches,
+  type Run,
+  storedServices,
+} from './log-search.js';
 import { bytesOfJson, isOversize, withinPageBytes } from './page-bytes.js';
 
 export interface LogItem {
@@ -43,22 +51,34 @@ interface EventRow {
   readonly event: ClusterEvent;
 }
 
+type InSnapshot = <T>(work: (run: Run) => Promise<T>) => Promise<T>;
+
 @Injectable()
 export class LogReader {
   constructor(private readonly database: Database) {}
 
   async logs({ limit, ...search }: LogFilter & Page, callerGone?: AbortSignal): Promise<ListOf<LogItem>> {
-    const searching = this.search((run) => newestMatches(run, search, limit + 1, this.database.layout), callerGone);
+    const searching = this.search(
+      (inSnapshot) => inSnapshot((run) => newestMatches(run, search, limit + 1, this.database.layout)),
+      callerGone,
+    );
     this.database.precedence.grant(searching);
     return pageOf(await searching, limit, itemOf);
   }
 
+  /** The embedded database has one connection and no other users, so a count gives the connection up between its statements. */
   count(filter: LogFilter, callerGone?: AbortSignal): Promise<number> {
-    return this.search((run) => countMatches(run, filter, this.database.layout), callerGone);
+    const { database } = this;
+    const begin = (run: Run): Promise<CountSoFar> => beginCount(run, filter, database.layout);
+    return this.search(async (inSnapshot) => {
+      if (database.state().kind !== 'pglite')
+        return inSnapshot(async (run) => finishCount(run, filter, await begin(run)));
+      return finishCount((statement) => inSnapshot((run) => run(statement)), filter, await inSnapshot(begin));
+    }, callerGone);
   }
 
   services(callerGone?: AbortSignal): Promise<string[]> {
-    return this.search((run) => storedServices(run, this.database.layout), callerGone);
+    return this.search((inSnapshot) => inSnapshot((run) => storedServices(run, this.database.layout)), callerGone);
   }
 
   async events(
@@ -84,14 +104,20 @@ export class LogReader {
     return pageOf(rows, limit, ({ event }) => event);
   }
 
-  private search<T>(work: (run: Run) => Promise<T>, callerGone: AbortSignal | undefined): Promise<T> {
-    return this.database.asQuery(() => this.searchNow(work, callerGone), callerGone);
+  /** The statement timeout applies to a search as a whole. This also holds in the embedded database, which has none. */
+  private search<T>(work: (inSnapshot: InSnapshot) => Promise<T>, callerGone: AbortSignal | undefined): Promise<T> {
+    return this.database.asQuery(() => {
+      const endMs = performance.now() + this.database.statementTimeoutMs;
+      return work((part) => this.inSnapshot(part, endMs, callerGone));
+    }, callerGone);
   }
 
-  /** The statement timeout applies to a search as a whole. This also holds in the embedded database, which has none. */
-  private searchNow<T>(work: (run: Run) => Promise<T>, callerGone: AbortSignal | undefined): Promise<T> {
+  private inSnapshot<T>(
+    work: (run: Run) => Promise<T>,
+    endMs: number,
+    callerGone: AbortSignal | undefined,
+  ): Promise<T> {
     const { statementTimeoutMs } = this.database;
-    const endMs = performance.now() + statementTimeoutMs;
     return this.database.use(
       async (manager) => {
         await manager.query(BY_INDEX);

@@ -39,6 +39,8 @@ export interface LogRow {
 
 /** Blocks that one statement reads. On a busy machine, a round trip costs as much as dozens of blocks. */
 const READ = { least: 8, first: 32, most: 192 };
+/** They take at most so many bytes on disk, because a block of dense text is far larger than others. */
+const READ_BYTES_MAX = 4 * 2 ** 20;
 /** Blocks that one statement looks through or lists. The number grows fourfold up to the most. */
 const LISTED = { first: 256, most: 16_384 };
 /** A search counts as rare if a smaller share of the blocks may match. */
@@ -67,24 +69,32 @@ function blocksToRead(read: number, found: number, limit: number): number {
   return Math.max(READ.least, read === 0 ? Math.min(limit, READ.first) : Math.min(needed, READ.most));
 }
 
-export async function countMatches(run: Run, search: Search, layout: Layout): Promise<number> {
-  if (layout.kind === 'table') return countIn(run, 'log_record', search);
-  let total = 0;
-  let sources: AsyncIterable<Source> | Source[] = sourcesOf(
-    run,
-    () => search,
-    () => READ.most,
-  );
-  if (!isByContent(search) && search.parts === undefined) {
-    const [whole] = await run<{ count: string; edges: BlockPlace[] }>(blockCount(search));
-    total = Number(whole?.count);
-    sources = [
-      RECENT.name,
-      UNCONVERTED.name,
-      ...(whole === undefined || whole.edges.length === 0 ? [] : [whole.edges]),
-    ];
+/** Holds the records that are counted, and the blocks that are left. Only a user's SQL can move records out of a block. */
+export interface CountSoFar {
+  readonly count: number;
+  readonly batches: readonly Source[];
+}
+
+export async function beginCount(run: Run, search: Search, layout: Layout): Promise<CountSoFar> {
+  if (layout.kind === 'table') return { count: await countIn(run, 'log_record', search), batches: [] };
+  const inRows = (await countIn(run, RECENT.name, search)) + (await countIn(run, UNCONVERTED.name, search));
+  if (isByContent(search) || search.parts !== undefined) {
+    const batches: Source[] = [];
+    for await (const batch of blocksOf(
+      run,
+      () => search,
+      () => READ.most,
+    ))
+      batches.push(batch);
+    return { count: inRows, batches };
   }
-  for await (const source of sources) total += await countIn(run, source, search);
+  const [whole] = await run<{ count: string; edges: BlockPlace[] }>(blockCount(search));
+  return { count: inRows + Number(whole?.count), batches: whole?.edges.length ? [whole.edges] : [] };
+}
+
+export async function finishCount(run: Run, search: Search, { count, batches }: CountSoFar): Promise<number> {
+  let total = count;
+  for (const batch of batches) total += await countIn(run, batch, search);
   return total;
 }
 
@@ -125,13 +135,19 @@ async function* blocksOf(run: Run, search: () => Search, batchSize: BatchSize): 
     const wanted = listed.filter(({ is_wanted }) => is_wanted);
     if (wanted.length < limit * RARE_SHARE) list = blocksByTerms;
     while (wanted[0] !== undefined && isInRange(wanted[0])) {
-      const blocks = wanted.splice(0, batchSize(read)).filter(isInRange);
+      const blocks = wanted.splice(0, countWithinBytes(wanted, batchSize(read))).filter(isInRange);
       read += blocks.length;
       yield blocks;
     }
     last = listed.find(({ is_last }) => is_last);
     if (last === undefined || !isInRange(last)) return;
   }
+}
+
+function countWithinBytes(blocks: readonly FoundBlock[], countMax: number): number {
+  let total = 0;
+  const overAt = blocks.slice(0, countMax).findIndex(({ bytes }) => (total += bytes) > READ_BYTES_MAX);
+  return overAt === -1 ? countMax : overAt + 1;
 }
 
 const newestFirst = (a: LogRow, b: LogRow): number => b.time.getTime() - a.time.getTime() || (a.id < b.id ? 1 : -1);

@@ -19,13 +19,14 @@ export interface BlockPlace {
 
 export interface FoundBlock extends BlockPlace {
   readonly newest: Date;
+  readonly bytes: number;
   readonly is_wanted: boolean;
   /** The list ends here because of its limit, and the next one begins after this block. */
   readonly is_last: boolean;
 }
 
 const ITEM = 'id, time, level, service, source, producer_id, message';
-const PLACE = `block, to_char(week, 'YYYY-MM-DD') AS week, newest`;
+const PLACE = `block, to_char(week, 'YYYY-MM-DD') AS week, newest, bytes`;
 const NEWEST_BLOCKS = 'ORDER BY newest DESC, block DESC';
 /** So many recent rows are read backwards, without reading ahead. */
 const SAMPLED_ROWS = 256;
@@ -33,12 +34,24 @@ const SAMPLED_ROWS = 256;
 /** The name of a table of rows, or at least one block. */
 export type Source = string | readonly BlockPlace[];
 
+type Column = readonly [array: string, name: string];
+const COLUMNS: readonly Column[] = [
+  ['times', 'time'],
+  ['ids', 'id'],
+  ['sources', 'source'],
+  ['producer_ids', 'producer_id'],
+  ['messages', 'message'],
+  ['attributes', 'attributes'],
+];
+
 const BYTES = `octet_length(to_json(message)::text) + ${bytesOfJson('attributes')}`;
 
 export const newestRecords = (source: Source, search: Search, limit: number): Statement =>
   statement((bind) => {
+    const records =
+      typeof source === 'string' ? source : unpack(source, COLUMNS, mayHaveText(source, search, bind), bind);
     const newest = `SELECT * FROM (
-        SELECT ${ITEM}, attributes FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}
+        SELECT ${ITEM}, attributes FROM ${records} WHERE ${recordMatches(search, bind)}
         ${isReadForward(source, search) ? `AND ${mayBeOnPage(search, limit, bind)} ORDER BY time OFFSET 0` : ''}) AS matches
       ORDER BY time DESC, id DESC LIMIT ${limit}`;
     return withinPageBytes(newest, BYTES, `${ITEM}, attributes::jsonb, bytes`);
@@ -61,7 +74,21 @@ function mayBeOnPage(search: Search, limit: number, bind: Bind): string {
 }
 
 export const recordCount = (source: Source, search: Search): Statement =>
-  statement((bind) => `SELECT count(*) FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}`);
+  statement((bind) => {
+    const matches = recordMatches(search, bind);
+    if (typeof source === 'string') return `SELECT count(*) FROM ${source} WHERE ${matches}`;
+    // The server would unpack the other arrays too, although nothing reads them. Any one array gives the rows.
+    const read = COLUMNS.filter(([, name]) => new RegExp(`\\b${name}\\b`).test(matches));
+    const isForText = search.q !== undefined && (search.attribute ?? search.traceId) === undefined;
+    const columns = (read.length > 0 ? read : COLUMNS.slice(0, 1)).map(([array, name]): Column => {
+      const isOptional = array === 'attributes' && isForText;
+      return [
+        isOptional ? `CASE WHEN ${mayHaveTextInAttributes(source, search, bind)} THEN ${array} END` : array,
+        name,
+      ];
+    });
+    return `SELECT count(*) FROM ${unpack(source, columns, 'true', bind)} WHERE ${matches}`;
+  });
 
 /**
  * Of the next `limit` blocks in the time range, selects those that may match, and always the last one. The limit is
@@ -75,7 +102,7 @@ export const blocksByTime = (search: Search, after: FoundBlock | undefined, limi
       ? `(is_unindexed OR block IN (${termConditions(search, bind).map(among).join(' UNION ALL ')} OFFSET 0))`
       : undefined;
     return `WITH next AS (
-        SELECT block, week, newest, service, level, id_terms IS NULL AS is_unindexed FROM log_block
+        SELECT block, week, newest, bytes, service, level, id_terms IS NULL AS is_unindexed FROM log_block
         WHERE ${blockInRange(search, after, bind)} ${NEWEST_BLOCKS} LIMIT (SELECT ${limit})
       ), judged AS (
         SELECT *, ${all(kindMatches(search, bind), mayHaveContent)} AS is_wanted, row_number() OVER () = ${limit} AS is_last FROM next
@@ -90,7 +117,7 @@ export const blocksByTime = (search: Search, after: FoundBlock | undefined, limi
 export const blocksByTerms = (search: Search, after: FoundBlock | undefined, limit: number): Statement =>
   statement((bind) => {
     const found = [...termConditions(search, bind), ...(isByContent(search) ? ['id_terms IS NULL'] : [])].map(
-      (condition) => `SELECT block, week, newest, oldest, service, level FROM log_block WHERE ${condition}`,
+      (condition) => `SELECT block, week, newest, oldest, bytes, service, level FROM log_block WHERE ${condition}`,
     );
     return `SELECT ${PLACE}, true AS is_wanted, row_number() OVER () = ${limit} AS is_last FROM (
       SELECT * FROM (${found.join(' UNION ')} OFFSET 0) AS found
@@ -117,21 +144,44 @@ function statement(write: (bind: Bind) => string): Statement {
  * The second condition is never true. Its `OR` leads to a bitmap scan, the only kind of index scan that fetches pages
  * ahead. The week stands inside it: alone, it looks selective to the planner, which would read the whole partition.
  */
-function recordsOf(source: Source, bind: Bind): string {
-  if (typeof source === 'string') return source;
-  const ofWeeks = [...Map.groupBy(source, ({ week }) => week)].map(
+function unpack(blocks: readonly BlockPlace[], columns: readonly Column[], blockMatches: string, bind: Bind): string {
+  const ofWeeks = [...Map.groupBy(blocks, ({ week }) => week)].map(
     ([
       week,
       places,
-    ]) => `SELECT level, service, ids, times, sources, producer_ids, messages, attributes FROM log_block_data
+    ]) => `SELECT block, level, service, ids, times, sources, producer_ids, messages, attributes FROM log_block_data
       WHERE (block = ANY (${bind(places.map(({ block }) => block))}) AND week = ${bind(week)})
         OR (block = ${bind(places[0]?.block)} AND week = '-infinity')`,
   );
   return `(
-    SELECT unnest(ids) AS id, unnest(times) AS time, level, service, unnest(sources) AS source,
-      unnest(producer_ids) AS producer_id, unnest(messages) AS message, unnest(attributes) AS attributes
-    FROM (${ofWeeks.join(' UNION ALL ')}) AS blocks
+    SELECT level, service, ${columns.map(([array, name]) => `unnest(${array}) AS ${name}`).join(', ')}
+    FROM (${ofWeeks.join(' UNION ALL ')}) AS blocks WHERE ${blockMatches}
   ) AS unpacked`;
+}
+
+/** A block may have all terms of a text, and not the text. One look at all its records together is far quicker than unpacking it. */
+function mayHaveText(blocks: readonly BlockPlace[], search: Search, bind: Bind): string {
+  if (!search.q) return 'true';
+  const parts = new Set(spellingsOf(storableText(search.q)).map(plainPartOf));
+  return any(
+    mayHaveTextInAttributes(blocks, search, bind),
+    ...Array.from(parts, (part) => `strpos(lower(array_to_string(messages, '') COLLATE "C"), ${bind(part)}) > 0`),
+  );
+}
+
+/** The index says for which of these blocks the attributes need not even be decompressed. */
+function mayHaveTextInAttributes(blocks: readonly BlockPlace[], { q = '' }: Search, bind: Bind): string {
+  const rules = textRules(storableText(q));
+  if (rules.length === 0) return 'false';
+  const listed = `SELECT DISTINCT ${NEIGHBOURS_TERM} FROM unnest(${bind(blocks.map(({ block }) => block))}::bigint[]) AS block`;
+  const conditions = rules.map(
+    ({ text }) =>
+      `terms OPERATOR(pg_catalog.@>) ${bind(wordsSought(text))}::int[] AND terms OPERATOR(pg_catalog.&&) ARRAY(${listed})`,
+  );
+  const found = [...conditions, 'id_terms IS NULL'].map(
+    (condition) => `SELECT block FROM log_block WHERE ${condition}`,
+  );
+  return `block IN (${found.join(' UNION ALL ')} OFFSET 0)`;
 }
 
 function recordMatches(search: Search, bind: Bind): string {
@@ -160,10 +210,13 @@ function recordMatches(search: Search, bind: Bind): string {
  * collation "C", which is enough where both texts are ASCII.
  */
 function contains(text: string, bind: Bind): string {
-  const [pattern, part] = [bind(patternOf(text)), plainPartOf(text)];
+  const part = plainPartOf(text);
+  const hasPart = `lower(message COLLATE "C") LIKE ${bind(patternOf(part))}`;
+  if (part.length === text.length) return hasPart;
+  const pattern = bind(patternOf(text));
   const isAscii = Buffer.byteLength(text) === text.length;
   const message = text.includes('σ') ? `replace(replace(message, 'Σ', 'σ'), 'ς', 'σ')` : 'message';
-  return `CASE WHEN lower(message COLLATE "C") NOT LIKE ${bind(patternOf(part))} THEN false
+  return `CASE WHEN NOT (${hasPart}) THEN false
     WHEN ${isAscii} AND octet_length(message) = length(message) THEN message COLLATE "C" ILIKE ${pattern}
     ELSE ${message} ILIKE ${pattern} END`;
 }

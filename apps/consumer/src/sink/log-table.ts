@@ -3,7 +3,7 @@ import { type BusRecord, decodeLog } from '@muster/contracts';
 import { textArray } from '../blocks/binary-arrays.js';
 import { columnsOf, selectSlices, sliceParameters, writeBlocks } from '../blocks/block-writing.js';
 import { HAS_THIS_WEEK, THIS_WEEK } from '../blocks/partitions.js';
-import { type LogEntry, RECORD_BYTES_MIN, slicesOf } from '../blocks/slices.js';
+import { DENSE_SLICE_BYTES, type LogEntry, RECORD_BYTES_MIN, type Slice, slicesOf } from '../blocks/slices.js';
 import type { Layout } from '../database/layout/layout.js';
 import { storableJson } from '../database/postgres-text.js';
 import type { LogIntake } from '../retention/log-upkeep.js';
@@ -11,8 +11,9 @@ import type { DecodedRow, Insert, SinkTable } from './sink-table.js';
 
 const TIME_UNIX_MS_MAX = Date.UTC(9999, 11, 31, 23, 59, 59, 999);
 const DAY_MS = 86_400_000;
-/** A smaller slice waits in `log_recent` for others of its kind. */
 const BLOCK_BYTES_MIN = 48 * RECORD_BYTES_MIN;
+/** A smaller slice waits in `log_recent` for others of its kind. */
+const isBlock = ({ bytes, isDense }: Slice): boolean => bytes >= (isDense ? DENSE_SLICE_BYTES / 2 : BLOCK_BYTES_MIN);
 
 /**
  * Large slices become blocks at once, and the other records become rows of `log_recent`. All new records go there if
@@ -62,8 +63,8 @@ const INSERT_ROWS = `stored AS (
 function insertOf(rows: readonly LogEntry[], layout: Layout): Insert {
   if (layout.kind === 'table') return { sql: INSERT_ROWS, parameters: rowParameters(rows) };
   const slices = slicesOf(rows);
-  if (rows.length > RECENT_ROWS_MAX || slices.some(({ bytes }) => bytes >= BLOCK_BYTES_MIN))
-    return { sql: INSERT, parameters: sliceParameters(slices, BLOCK_BYTES_MIN) };
+  if (rows.length > RECENT_ROWS_MAX || slices.some(isBlock))
+    return { sql: INSERT, parameters: sliceParameters(slices, isBlock) };
   return { sql: INSERT_RECENT, parameters: rowParameters(rows), isFrequent: true };
 }
 
