@@ -32,6 +32,7 @@ import { Occupancy, type SharedCounts } from './occupancy.js';
 import { passAt } from './pass-at.js';
 import type { RequestContext } from './request-context.js';
 import { ProxyMetrics } from './proxy-metrics.js';
+import { RefusalPace } from './refusal-pace.js';
 import {
   bodyTooLarge,
   closedService,
@@ -94,6 +95,7 @@ export class Proxy {
   readonly unserved = new UnservedTally();
   private readonly requests: FairLimit;
   private readonly streams: FairLimit;
+  private readonly refusalPace = new RefusalPace();
   private readonly calls = new CallTally();
   private readonly sender: Sender;
   private readonly metrics: ProxyMetrics;
@@ -241,7 +243,7 @@ export class Proxy {
       if (refusal !== null) return refuse(response, refusal);
       if (!this.requests.enter(service)) {
         this.metrics.count(service, 'refused');
-        return refuse(response, overloaded(this.options.limits.inflightMax));
+        return this.refusalPace.send(() => refuse(response, overloaded(this.options.limits.inflightMax)));
       }
       place = this.requests;
       this.calls.count(service, caller?.token?.name, ownAddressOf(request), startedMs);
