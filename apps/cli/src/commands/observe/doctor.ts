@@ -19,6 +19,7 @@ import { ofGroups } from '../../terminal/group-findings.js';
 import { padRight } from '../../terminal/layout.js';
 import { ofLimits } from '../../terminal/limit-findings.js';
 import { ofMixtures } from '../../terminal/mixture-findings.js';
+import { cutFindings, listCauses } from '../../terminal/one-screen.js';
 import { ofReceivers, ofTeams } from '../../terminal/receiver-findings.js';
 import { findUncountedWork } from './doctor-coverage.js';
 import { isGroups } from './groups.js';
@@ -47,7 +48,7 @@ export async function runDoctor(context: CliContext, options: ClusterOptions, se
   ]);
   const local = options.url.length === 0 ? readState(findHome(context.cwd, options.data)) : null;
   const processes = local !== null && local.urls[0] === urls[0] ? local.processes : [];
-  return show(context, options, [
+  const findings = [
     ...diagnoseLocal(processes),
     ...diagnose(status, raft, reports, context.nowUnixMs()),
     ...ofMixtures(Object.values(status.membership)),
@@ -56,21 +57,35 @@ export async function runDoctor(context: CliContext, options: ClusterOptions, se
     ...uncounted,
     ...ofReceivers(problems),
     ...ofTeams(problems, teamsByService(Object.values(status.membership))),
-  ]);
+  ];
+  return show(context, options, findings, listCauses(problems));
 }
 
-function show({ terminal }: CliContext, options: ClusterOptions, findings: readonly Finding[]): ExitCode {
+/** `causes` explain the faults that are found, and are no faults of the cluster by themselves. */
+function show(
+  { terminal }: CliContext,
+  options: ClusterOptions,
+  findings: readonly Finding[],
+  causes: readonly string[] = [],
+): ExitCode {
+  const isWrong = findings.some(({ state }) => state === 'wrong');
+  const ofCauses = causes.map((text, at): Finding => ({
+    topic: 'problems',
+    state: 'wrong',
+    text,
+    remedy: at === 0 ? '`muster problems`' : null,
+  }));
   const { green, red, dim } = terminal.colours;
   if (options.json) terminal.print(JSON.stringify(findings, null, 2));
   else
-    for (const { topic, state, text, remedy } of findings) {
+    for (const { topic, state, text, remedy } of [...(isWrong ? ofCauses : []), ...cutFindings(findings)]) {
       const sign = state === 'ok' ? green('✓') : state === 'wrong' ? red('✗') : dim('?');
       const advice = remedy === null ? '' : dim(`  → ${forSameCluster(remedy, terminal.command, options)}`);
       terminal.print(
         `  ${sign} ${padRight(topic, TOPIC_WIDTH)}  ${forSameCluster(text, terminal.command, options)}${advice}`,
       );
     }
-  return findings.some(({ state }) => state === 'wrong') ? EXIT.unhealthy : EXIT.ok;
+  return isWrong ? EXIT.unhealthy : EXIT.ok;
 }
 
 async function groupsOf(urls: readonly string[], token: Token): Promise<ConsumerGroups | null> {

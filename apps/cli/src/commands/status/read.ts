@@ -2,16 +2,20 @@
 import type { ClusterStatus, MemberStatusView } from '@muster/contracts';
 import { brakeTitle, briefly, formatCount, formatDuration, formatNames, formatNumber } from '@muster/explain';
 import { readStatus } from '../../cluster-client/cluster-client.js';
+import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
-import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
 import { hasNoCoordinators } from '../../terminal/diagnosis.js';
 import { layOutTable, formatClock } from '../../terminal/layout.js';
 import { marksOf } from '../../terminal/marks.js';
+import { cutList, listCauses } from '../../terminal/one-screen.js';
 import { paintMember } from '../../terminal/timeline.js';
 
 const SICK = ['DEGRADED', 'SUSPECT', 'DOWN'];
+const MEMBERS_SHOWN_MAX = 10;
+const PROBLEMS_MS_MAX = 2000;
 
 export async function runStatus(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
   const { url, status } = await readStatus(urlsFor(context, options), tokenFor(context, options));
@@ -26,6 +30,10 @@ export async function runStatus(context: CliContext, options: ClusterOptions): P
   }
   const verdict = !status.hasQuorum ? red('no quorum') : isWell ? green('healthy') : yellow('needs attention');
   terminal.print(`${bold(`Cluster ${status.cluster ?? ''}`.trim())}  ${verdict}`);
+  const problems = isWell
+    ? null
+    : await readProblems([url], tokenFor(context, options), PROBLEMS_MS_MAX).catch(() => null);
+  for (const cause of listCauses(problems)) terminal.print(`  ${dim('problem'.padEnd(9))}${cause}`);
   const byGossip = status.source === 'gossip' ? ', updated by gossip' : '';
   const facts: readonly (readonly [string, string])[] = [
     // Not `totalNodes`, which omits DOWN members: "3 of 3" would be misleading next to two dead ones.
@@ -56,7 +64,11 @@ export async function runStatus(context: CliContext, options: ClusterOptions): P
   const counted = new Set(left.length > 1 ? left : []);
   if (counted.size > 0) terminal.print(`  ${dim('left'.padEnd(9))}${formatLeft(left)}`);
   const unusual = members.filter((each) => each.status !== 'HEALTHY' || each.isUnknown || marksOf(each).length > 0);
-  for (const member of unusual.filter((each) => !counted.has(each))) {
+  const [shown, hiddenCount] = cutList(
+    unusual.filter((each) => !counted.has(each)),
+    MEMBERS_SHOWN_MAX,
+  );
+  for (const member of shown) {
     const marks = marksOf(member)
       .map((mark) => ` ${yellow(mark)}`)
       .join('');
@@ -64,6 +76,8 @@ export async function runStatus(context: CliContext, options: ClusterOptions): P
       `  ${member.nodeId}  ${paintMember(terminal.colours, member)}${marks}  ${dim(briefly(member, context.nowUnixMs()))}`,
     );
   }
+  if (hiddenCount > 0)
+    terminal.print(`  and ${formatNumber(hiddenCount)} more: ${sameCluster(terminal.command, 'members', options)}`);
   return isWell ? EXIT.ok : EXIT.unhealthy;
 }
 
