@@ -23,6 +23,9 @@ interface Family<T> {
   readonly read: (row: Row<T>, emit: Emit) => void;
 }
 
+/** `/metrics` formats so many rows between two chances for other work. */
+const PART_ROWS = 50;
+
 const BOUNDS = BOUNDS_MS.map((ms) => ({ le: ms === Infinity ? '+Inf' : String(ms / 1000) }));
 
 const counter = <T>(name: string, help: string, of: (counters: T) => number): Family<T> => ({
@@ -121,16 +124,22 @@ export function observeLimits(
 /** prom-client's histogram takes only single observations. Its registry needs just `get`, and escapes the labels. */
 function register<T>(registry: Registry, table: LabelTable<T>, families: readonly Family<NoInfer<T>>[]): void {
   for (const { read, ...head } of families) {
-    const get = (): object => {
+    const readRows = (rows: readonly Row<T>[]): object => {
       const values: object[] = [];
-      for (const row of table.rows()) {
+      for (const row of rows) {
         // The registry formats these once for all samples of the row.
         const sharedLabels = { member_service: row.service, ...row.labels };
         read(row, (value, labels = {}, metricName) => values.push({ value, labels, sharedLabels, metricName }));
       }
       return { ...head, values };
     };
+    const get = (): object => readRows(table.rows());
+    function* listParts(): Generator<object> {
+      const rows = table.rows();
+      do yield readRows(rows.splice(0, PART_ROWS));
+      while (rows.length > 0);
+    }
     const labelNames = ['member_service', ...Object.keys(table.overflow), ...(head.labelNames ?? [])];
-    registry.registerMetric({ ...head, labelNames, get } as unknown as Metric);
+    registry.registerMetric({ ...head, labelNames, get, listParts } as unknown as Metric);
   }
 }

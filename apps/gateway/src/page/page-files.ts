@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { extname, join } from 'node:path';
-import type { Encoding } from './choose-encoding.js';
+import type { Encoding } from '@muster/service-host';
 
 export interface PageFile {
   readonly type: string;

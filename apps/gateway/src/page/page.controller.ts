@@ -1,9 +1,8 @@
 /** Serves the web page at `/ui/` and below. */
 import type { IncomingHttpHeaders } from 'node:http';
-import { Allow, AppError } from '@muster/service-host';
+import { Allow, AppError, chooseEncoding } from '@muster/service-host';
 import { Controller, Get, Headers, Param, Res } from '@nestjs/common';
 import { ApiExcludeController } from '@nestjs/swagger';
-import { chooseEncoding } from './choose-encoding.js';
 import { below, type PageFile, PageFiles } from './page-files.js';
 import { prefixOf } from './path-prefix.js';
 

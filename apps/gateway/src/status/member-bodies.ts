@@ -4,10 +4,10 @@
  * A pulse changes every member. A complete list that is being polled is therefore encoded after each pulse, ahead of
  * the next request. Every request still compares the kept bytes with the current view.
  */
+import { chooseEncoding } from '@muster/service-host';
 import { Readable } from 'node:stream';
 import type { MemberPart, MemberTest, StatusPart } from '@muster/cluster-api';
 import type { ClusterStatus } from '@muster/contracts';
-import { chooseEncoding } from '../page/choose-encoding.js';
 import { byName, JsonBlocks, type JsonList, lengthOf } from '../view/json-blocks.js';
 import { membersAnswer } from '../view/members-answer.js';
 import type { MembershipView } from '../view/membership-view.js';

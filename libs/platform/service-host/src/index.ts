@@ -45,3 +45,4 @@ export { type Relayed } from './threads/relay.js';
 export { startThreadFront } from './threads/thread-front.js';
 export { listenFailure } from './start-failure.js';
 export { lastingFilesMax, openFilesMax, requireFileToWait, RESERVED_FILES } from './open-files.js';
+export { chooseEncoding, type Encoding } from './choose-encoding.js';

@@ -8,6 +8,7 @@ import type { HealthRegistry, Readiness } from '@muster/telemetry';
 import type { Registry } from 'prom-client';
 import type { AppError } from './app-error.js';
 import { errorResponse } from './error-response.js';
+import { sendMetrics } from './metrics-answer.js';
 
 export interface SelfIdentity {
   readonly service: string;
@@ -86,8 +87,7 @@ function refuse(response: ServerResponse, refusal: AppError): void {
 
 async function answerMetrics(metrics: Registry, response: ServerResponse): Promise<void> {
   try {
-    const text = await metrics.metrics();
-    response.writeHead(200, { 'Content-Type': metrics.contentType }).end(text);
+    await sendMetrics(metrics, response);
   } catch (error) {
     json(response, 500, {
       statusCode: 500,
