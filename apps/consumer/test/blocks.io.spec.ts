@@ -392,6 +392,7 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
       const impatient = {
         statementTimeoutMs: 0,
         layout: database.layout,
+        state: () => database.state(),
         asQuery: <T>(query: () => Promise<T>) => database.asQuery(query),
         use: database.use.bind(database),
       } as Database;
