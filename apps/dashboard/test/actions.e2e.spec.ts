@@ -96,7 +96,7 @@ const loseAnswer = (page: Page, path: string): Promise<unknown> =>
     await page.goto(`${server.url}/ui/members?q=gamma`);
     await page.getByLabel('Pick gamma').check();
     await give(page, 'Drain');
-    await page.getByText(/^Nothing was done to gamma: .*Only a running member can be drained/).waitFor();
+    await page.getByText(/^gamma was not drained: .*Only a running member can be drained/).waitFor();
   }, 120_000);
 
   test('on a phone a problem is acknowledged and muted, also without an answer, and its timeline keeps who did', async () => {

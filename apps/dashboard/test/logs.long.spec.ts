@@ -29,7 +29,7 @@ test('records and the tail come with a sign-in, and go with the sign-out', async
   const closed = closedTo({ bob: 'viewer' });
   opened.push(() => closed.remove());
   const { standIn, page } = await visit('/ui/logs?live=1', closed.env);
-  await page.getByText('Sign in to read logs.').waitFor();
+  await page.getByRole('dialog', { name: 'Sign in' }).waitFor();
   await page.getByLabel('Name').fill('bob');
   await page.getByLabel('Password').fill(PASSWORD);
   await page.keyboard.press('Enter');
@@ -38,7 +38,7 @@ test('records and the tail come with a sign-in, and go with the sign-out', async
   await page.getByText('for viewers only').waitFor();
   await page.getByRole('button', { name: 'bob' }).click();
   await page.getByRole('button', { name: 'Sign out' }).click();
-  await page.getByText('Sign in to read logs.').waitFor();
+  await page.getByRole('dialog', { name: 'Sign in' }).waitFor();
   expect(await page.locator('main summary').count()).toBe(0);
   await until('the tail is closed', () => standIn.logs.tailCount === 0);
 }, 120_000);

@@ -9,7 +9,7 @@ import type { Browser, Page } from 'playwright-core';
 import { launch, open, seriousFindings } from '../testing/browser.ts';
 import { CRASHED, fleetOf, type Scene, SCENES } from '../testing/fleet.ts';
 import { runGateway, type RunningGateway } from '../testing/gateway.ts';
-import { closedTo, PASSWORD } from '../testing/people.ts';
+import { closedTo, PASSWORD, TOKEN } from '../testing/people.ts';
 import { seeAs, VISION_DEFICIENCIES, foregroundOf } from '../testing/pixels.ts';
 import { StandIn } from '../testing/stand-in.ts';
 import { Wire } from '../testing/wire.ts';
@@ -165,8 +165,11 @@ test('eight tabs share one stream by an address that is not loopback, share a si
     if (at === 7) await signIn(page, 'ada');
   }
   for (const tab of tabs) await heading(tab, 'All 12 members are healthy.');
+  const headers = { authorization: `Bearer ${TOKEN}` };
   const watchers = async (): Promise<string> =>
-    /^gateway_watchers(?:\{[^}]*\})? (\d+)$/m.exec(await (await fetch(`${gateway.url}/metrics`)).text())?.[1] ?? '';
+    /^gateway_watchers(?:\{[^}]*\})? (\d+)$/m.exec(
+      await (await fetch(`${gateway.url}/metrics`, { headers })).text(),
+    )?.[1] ?? '';
   await eventually('one stream', watchers, (count) => count === '1');
   await tabs.shift()?.close();
   standIn.change('orders-2', { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const MUSTER = fileURLToPath(new URL('../../cli/dist/main.js', import.meta.url));
+export const TOKEN = 'token-of-this-gateway-alone';
 export const PASSWORD = 'correct horse battery';
 
 export interface Closed {
@@ -18,7 +19,7 @@ export function closedTo(people: Readonly<Record<string, 'viewer' | 'operator'>>
   const folder = mkdtempSync(join(tmpdir(), 'muster-people-'));
   const users = join(folder, 'users');
   const tokens = join(folder, 'tokens');
-  writeFileSync(tokens, 'viewer,agent token-of-this-gateway-alone\n', { mode: 0o600 });
+  writeFileSync(tokens, `viewer,agent ${TOKEN}\n`, { mode: 0o600 });
   for (const [name, role] of Object.entries(people)) {
     const args = [MUSTER, 'user', 'add', name, '--role', role, '--file', users];
     const added = spawnSync(process.execPath, args, { input: `${PASSWORD}\n`, encoding: 'utf8' });
@@ -29,7 +30,7 @@ export function closedTo(people: Readonly<Record<string, 'viewer' | 'operator'>>
     env: {
       MUSTER_ACCOUNTS_USERS_FILE: users,
       MUSTER_ACCESS_ROLES_FILE: tokens,
-      MUSTER_ACCESS_TOKEN: 'token-of-this-gateway-alone',
+      MUSTER_ACCESS_TOKEN: TOKEN,
     },
     remove: () => rmSync(folder, { recursive: true, force: true }),
   };

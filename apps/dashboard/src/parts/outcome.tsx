@@ -16,7 +16,7 @@ export function OutcomeLine({ of, names }: OutcomeLineProps): ReactNode {
   return (
     <p className={styles[of.kind]} role="alert">
       {of.kind === 'refused'
-        ? `Nothing was done${to}: ${withStop(of.message)}`
+        ? withStop(of.message.startsWith(`${names} was not `) ? of.message : `Nothing was done${to}: ${of.message}`)
         : `No answer came, so it may have been done${to}. The page shows what is so as soon as it can read that.`}
     </p>
   );

@@ -23,12 +23,12 @@ export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {
     <section className={styles.picked} aria-label="Picked members">
       {/* A filter may hide some of them. */}
       <p className={styles.names}>
-        <b>{formatCount(members.length, 'member')} picked:</b> {members.map(({ nodeId }) => nodeId).join(', ')}
+        <b>{formatCount(members.length, 'member')} picked:</b> {members.map(({ nodeId }) => nodeId).join(', ')}{' '}
+        <Button kind="plain" onClick={onClear}>
+          Clear
+        </Button>
       </p>
       {buttons}
-      <Button kind="plain" onClick={onClear}>
-        Clear
-      </Button>
       {below}
     </section>
   );
