@@ -85,10 +85,8 @@ export const PAIRS: readonly Pair[] = [
   ...pairsOf(POSTGRAPHILE, POSTGRAPHILE_FAULTS),
   ...pairsOf(SAGA, { ...SAGA_FAULTS, ...SAGA_RECORD_FAULTS }),
   ...pairsOf(FLEET, FLEET_FAULTS),
+  ...pairsOf(MIXED, MIXED_FAULTS),
 ];
-
-/** These need Python, a JDK, Maven and Go, and have no committed recordings. Only their own names choose them. */
-const ON_REQUEST: readonly Pair[] = pairsOf(MIXED, MIXED_FAULTS);
 
 /** Each application, and each kind of fault. */
 export const QUICK = [
@@ -111,10 +109,7 @@ export const QUICK = [
 export function pairsNamed(names: readonly string[]): Pair[] {
   const isNamed = (pair: Pair, name: string): boolean =>
     [pair.name, ...pair.name.split('/')].includes(name) || (name === 'slowdowns' && pair.fault.hasPeer === true);
-  const requested = ON_REQUEST.filter(
-    ({ name, application }) => names.includes(name) || names.includes(application.name),
-  );
-  const unknown = names.find((name) => ![...PAIRS, ...requested].some((pair) => isNamed(pair, name)));
+  const unknown = names.find((name) => !PAIRS.some((pair) => isNamed(pair, name)));
   if (unknown !== undefined) throw new Error(`There is no pair, application or fault ${unknown}; --list shows them.`);
-  return [...PAIRS.filter((pair) => names.length === 0 || names.some((name) => isNamed(pair, name))), ...requested];
+  return PAIRS.filter((pair) => names.length === 0 || names.some((name) => isNamed(pair, name)));
 }
