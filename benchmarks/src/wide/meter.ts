@@ -1,8 +1,8 @@
 /** Measures what one use of a feature costs the processes that take part in it. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { programOf } from '@muster/test-cluster';
+import { launch } from '@muster/testing';
 import { cpuSecondsOf, memoryOf, processTree, threadsOf } from '../processes.js';
 import { printProgress } from '../progress.js';
 import { spread } from '../report.js';
@@ -58,10 +58,10 @@ const GOOD_CODES = [0, 4];
 
 /** Runs `muster`, and returns how much it has printed, or why it has failed. */
 export async function runMuster(args: readonly string[]): Promise<string> {
-  const child = spawn(process.execPath, [programOf('cli'), ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = launch(process.execPath, [programOf('cli'), ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
   const [printed, complaint, [code]] = await Promise.all([
-    text(child.stdout),
-    text(child.stderr),
+    text(child.stdout!),
+    text(child.stderr!),
     once(child, 'close'),
   ]);
   return GOOD_CODES.includes(code)

@@ -11,6 +11,7 @@ import {
   formatTimeParts,
   formatWorkRate,
   rolloutSentencesOf,
+  listUnsentOperations,
 } from '@muster/explain';
 import { layOutTable, wrap } from './layout.js';
 import { printable } from './printable.js';
@@ -29,7 +30,10 @@ export function performanceLines(terminal: Terminal, performance: Performance, m
     ...caveat.map((line) => line && terminal.colours.yellow(line)),
     ...tableLines(terminal, `LAST ${minutes} MIN`, rows.length > 1 ? [sum, ...rows] : rows),
     ...tableLines(terminal, 'ITS CALLS', calls, operations),
-    ...operationLines(terminal, operations.slice(0, SHOWN_MAX.operations)),
+    ...operationLines(terminal, [
+      ...listUnsentOperations([...rows, ...calls], operations),
+      ...operations.slice(0, SHOWN_MAX.operations),
+    ]),
     ...(lastRollout === null
       ? []
       : list(`Latest rollout, ${ago(lastRollout.atUnixMs)}:`, rolloutSentencesOf(lastRollout))),

@@ -18,7 +18,7 @@ const FILE = new URL('../MESSAGES.md', import.meta.url);
 const INTRODUCTION = `# Example messages
 
 This file has a message for every kind of cause, so that the wording can be reviewed in one place. \`npm run docs:messages\` writes it from the
-simulated faults in \`testing/examples\`, and CI fails if it is out of date. Do not edit it. The [rules for the wording](README.md#wording) apply to all of them.`;
+simulated faults in \`testing/examples\`, and CI fails if it is out of date. Do not edit it. The line with start and key is left out. The [rules for the wording](README.md#wording) apply to all of them.`;
 
 const SECTIONS: Record<string, readonly Example[]> = {
   Servers: OF_SERVERS,
@@ -32,7 +32,7 @@ const SECTIONS: Record<string, readonly Example[]> = {
 function formatMessage(notifications: readonly ProblemNotification[], nowUnixMs: number): string {
   const formatTime = (unixMs: number): string => new Date(unixMs).toISOString();
   const sender = { cluster: 'muster', pageUrl: null, hasReasons: true, omittedCount: 0, nowUnixMs, formatTime };
-  return ['```text', textOf(notifications, sender), '```'].join('\n');
+  return ['```text', textOf(notifications, sender).replace(/\nStarted at .*/, ''), '```'].join('\n');
 }
 
 const played = Object.entries(SECTIONS).flatMap(([section, examples]) =>

@@ -45,7 +45,7 @@ export async function explainService(context: CliContext, name: string, options:
     );
     return true;
   }
-  const [service] = withProblems(services, problems);
+  const [service] = withProblems(services, problems, members);
   const wrapped = (text: string): string[] => wrap(plain(text), terminal.columns ?? Infinity);
   const command = (args: string): string => sameCluster(terminal.command, args, options);
   const setting = { mutes: answer?.mutes ?? [], nowUnixMs: context.nowUnixMs(), command };

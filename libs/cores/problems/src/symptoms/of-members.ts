@@ -43,9 +43,7 @@ function judgeMember(member: Watched, key: string, context: Context): Judgement 
   const mark = member.failing?.cause === 'stuck' ? undefined : member.failing;
   const isMarkLasting = mark !== undefined && facts.nowUnixMs - mark.sinceUnixMs >= facts.graceMs;
   if (status === 'JOINING' && isMarkLasting) return { condition: 'not-ready', isMaterial: true };
-  // The newer of two processes with one node id looks like a restart, although nothing has gone down.
-  const isDoubled = mark === undefined && status !== 'SUSPECT' && Object.hasOwn(facts.sharedIds ?? {}, member.nodeId);
-  if (isDoubled) return { condition: 'doubled', isMaterial: true };
+  if (isDoubled(member, facts)) return { condition: 'doubled', isMaterial: true };
   if (isBack(member)) return judgeReturnedMember(member, key, context);
   // A failure mark for errors is ignored here, because the failing routes get symptoms of their own.
   if (mark !== undefined && mark.cause !== 'errors') {
@@ -57,6 +55,10 @@ function judgeMember(member: Watched, key: string, context: Context): Judgement 
   // A member that is only suspected of being down cannot open a problem, but does keep an open problem open.
   return status === 'SUSPECT' ? { condition: 'suspect', isMaterial: past.open.has(key) } : undefined;
 }
+
+/** The newer of two processes with one node id looks like a restart, although nothing has gone down. Its own trouble comes first. */
+const isDoubled = ({ nodeId, status, failing }: Watched, { sharedIds = {} }: Facts): boolean =>
+  failing === undefined && status !== 'SUSPECT' && Object.hasOwn(sharedIds, nodeId);
 
 /**
  * The mark of a member outlasts its stalls by a minute or more. Once they have stopped, the mark keeps a problem open,
