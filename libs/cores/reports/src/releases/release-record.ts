@@ -105,12 +105,15 @@ export class ReleaseRecord {
     const [total, now] = [read(history.total), read(history.recent)];
     const oldEnd = read(oldHistory?.recent ?? createCounts());
     const isOldWorking = isSideBySide && history.lastAtMs - (oldHistory?.lastAtMs ?? -Infinity) <= OPENING_MS;
-    if (isOldWorking && isFarAbove(now, oldEnd)) return 'worse';
-    const marks = history.marks.filter(({ ageMs }) => !isCountedLate || ageMs > OPENING_MS + WINDOW_MS);
-    const hasDoneWell = marks
-      .map(read)
-      .some((mark) => isFarAbove({ count: total.count - mark.count, failed: total.failed - mark.failed }, mark));
-    if (hasDoneWell) return isOldWorking ? 'unknown' : 'not-worse';
+    const wellMark = history.marks
+      .filter(({ ageMs }) => !isCountedLate || ageMs > OPENING_MS + WINDOW_MS)
+      .findLast((mark) =>
+        isFarAbove({ count: total.count - mark.count, failed: total.failed - mark[outcome] }, read(mark)),
+      );
+    // Trouble that has only just begun may not have reached the figures of the old release yet.
+    const hasJustBegun = history.lastAtMs - history.firstAtMs - (wellMark?.ageMs ?? -Infinity) <= OPENING_MS;
+    if (isOldWorking && !hasJustBegun && isFarAbove(now, oldEnd)) return 'worse';
+    if (wellMark !== undefined) return isOldWorking ? 'unknown' : 'not-worse';
     if (oldHistory === undefined) return 'unknown';
 
     const comparison = compareStartWithEnd(history, oldHistory, old.histories.get(ALL_ROUTES), read);
