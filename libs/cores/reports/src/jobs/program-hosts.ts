@@ -74,7 +74,9 @@ export class ProgramHosts {
   takeFailedRun(report: RunReport, atUnixMs: number, lastWords: string): boolean {
     const { own, related } = this.noteRun(report, atUnixMs);
     if (related.some(({ wellFromUnixMs = -Infinity }) => wellFromUnixMs >= atUnixMs)) return false;
-    const earlier = related.find(({ failed }) => failed && atUnixMs - failed.atUnixMs <= RUN_FAILURE_KEPT_MS)?.failed;
+    // Until a host has run twice, each run may have a new one, so the run before counts wherever it was.
+    const before = this.hosts.every(({ runCount }) => runCount === 1) ? this.hosts.slice(-2) : related;
+    const earlier = before.find(({ failed }) => failed && atUnixMs - failed.atUnixMs <= RUN_FAILURE_KEPT_MS)?.failed;
     const { count = 0, firstAtUnixMs = atUnixMs } = earlier ?? {};
     for (const host of related) host.failed = undefined;
     const { nodeId, tags } = report;
