@@ -32,7 +32,9 @@ const SECTIONS: Record<string, readonly Example[]> = {
 function formatMessage(notifications: readonly ProblemNotification[], nowUnixMs: number): string {
   const formatTime = (unixMs: number): string => new Date(unixMs).toISOString();
   const sender = { cluster: 'muster', pageUrl: null, hasReasons: true, omittedCount: 0, nowUnixMs, formatTime };
-  return ['```text', textOf(notifications, sender).replace(/\nStarted at .*/, ''), '```'].join('\n');
+  return textOf(notifications, sender)
+    .replace(/\nStarted at .*/, '')
+    .replaceAll(/^(?=.)/gm, '    ');
 }
 
 const played = Object.entries(SECTIONS).flatMap(([section, examples]) =>

@@ -96,24 +96,15 @@ export class ReleaseRecord {
   }
 
   /** The result is `unknown` if either release lacks a record of this work, or if chance explains the figures. */
-  compare(old: ReleaseRecord, { name, outcome, isCountedLate, isSideBySide }: Work): Comparison {
+  compare(old: ReleaseRecord, work: Work): Comparison {
+    const { name, outcome } = work;
     if (outcome === 'unhandled') return this.hasDropped(name, old) ? 'worse' : 'unknown';
     const [history, oldHistory] = [this.histories.get(name), old.histories.get(name)];
     if (history === undefined) return 'unknown';
     if (outcome === 'unstarted') return 'not-worse';
     const read = (counts: Counts): Tally => ({ count: counts.count, failed: counts[outcome] });
-    const [total, now] = [read(history.total), read(history.recent)];
-    const oldEnd = read(oldHistory?.recent ?? createCounts());
-    const isOldWorking = isSideBySide && history.lastAtMs - (oldHistory?.lastAtMs ?? -Infinity) <= OPENING_MS;
-    const wellMark = history.marks
-      .filter(({ ageMs }) => !isCountedLate || ageMs > OPENING_MS + WINDOW_MS)
-      .findLast((mark) =>
-        isFarAbove({ count: total.count - mark.count, failed: total.failed - mark[outcome] }, read(mark)),
-      );
-    // Trouble that has only just begun may not have reached the figures of the old release yet.
-    const hasJustBegun = history.lastAtMs - history.firstAtMs - (wellMark?.ageMs ?? -Infinity) <= OPENING_MS;
-    if (isOldWorking && !hasJustBegun && isFarAbove(now, oldEnd)) return 'worse';
-    if (wellMark !== undefined) return isOldWorking ? 'unknown' : 'not-worse';
+    const byPresent = compareAtPresent(history, oldHistory, work, read);
+    if (byPresent !== undefined) return byPresent;
     if (oldHistory === undefined) return 'unknown';
 
     const comparison = compareStartWithEnd(history, oldHistory, old.histories.get(ALL_ROUTES), read);
@@ -156,6 +147,28 @@ function addToHistory(history: History, counts: Counts, nowMs: number): void {
   const ageMs = nowMs - history.firstAtMs;
   if (isStillWell || ageMs <= OPENING_MS) Object.assign(mark, total).ageMs = ageMs;
   else if (marks.length === 1 || total.count >= 2 * mark.count) marks.push({ ...total, ageMs });
+}
+
+/** Returns undefined unless the old release still does better, or the new one has done well for a while. */
+function compareAtPresent(history: History, old: History | undefined, work: Work, read: Read): Comparison | undefined {
+  const isOldWorking = work.isSideBySide && old !== undefined && history.lastAtMs - old.lastAtMs <= OPENING_MS;
+  const wellMark = findWellMark(history, read, work.isCountedLate ? OPENING_MS + WINDOW_MS : -Infinity);
+  // Trouble that has only just begun may not have reached the figures of the old release yet.
+  const hasJustBegun = history.lastAtMs - history.firstAtMs - (wellMark?.ageMs ?? -Infinity) <= OPENING_MS;
+  if (isOldWorking && !hasJustBegun && isFarAbove(read(history.recent), read(old.recent))) return 'worse';
+  return wellMark && (isOldWorking ? 'unknown' : 'not-worse');
+}
+
+/** Returns the last mark above that age until which the work did far better than since. */
+function findWellMark({ marks, total }: History, read: Read, leastAgeMs: number): Mark | undefined {
+  const all = read(total);
+  return marks.findLast((mark) => {
+    const { count, failed } = read(mark);
+    return (
+      mark.ageMs > leastAgeMs &&
+      isFarAbove({ count: all.count - count, failed: all.failed - failed }, { count, failed })
+    );
+  });
 }
 
 function compareStartWithEnd(history: History, old: History, ofAll: History | undefined, read: Read): Comparison {
