@@ -14,7 +14,7 @@ test.each([
 });
 
 test('the first three of many problems are named', () => {
-  const problems = [...'abcde'].map((title) => ({ severity: 'critical', title }));
+  const problems = ['a', 'b', 'c', 'd', 'e'].map((title) => ({ severity: 'critical', title }));
   expect(listCauses({ problems } as ClusterProblems)).toEqual([
     'critical: a',
     'critical: b',

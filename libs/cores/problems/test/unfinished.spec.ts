@@ -15,7 +15,7 @@ function play(
   const blind = blindTo(NOT_IN_SPANS);
   world.alter = (beat) => {
     const { observes, ...rest } = blind(beat);
-    return { ...rest, observes: observes?.filter((kind) => !lacking.includes(kind)) };
+    return { ...rest, observes: observes?.filter((kind) => lacking.every((other) => other !== kind)) };
   };
   const nodeIds = world.add('orders', 1);
   world.run(20);

@@ -78,9 +78,9 @@ test('a sidecar reports the spans of a program that it did not start', async () 
   server.close();
 });
 
-(process.platform === 'linux' ? test : test.skip)(
-  'a request that the program does not read fails in its heartbeats',
-  async () => {
+// Only Linux shows the connections of another process.
+if (process.platform === 'linux')
+  test('a request that the program does not read fails in its heartbeats', async () => {
     const server = createServer({ pauseOnConnect: true }, (socket) => socket.unref()).listen(0, '127.0.0.1');
     await once(server.unref(), 'listening');
     const [port, spansPort] = [(server.address() as AddressInfo).port, await freePort()];
@@ -94,8 +94,7 @@ test('a sidecar reports the spans of a program that it did not start', async () 
     sidecar.process.signal('SIGTERM');
     expect(await sidecar.ended()).toBe(0);
     server.close();
-  },
-);
+  });
 
 test.each([
   ['fails', [NODE, '-e', 'process.exit(3)'], 3],

@@ -13,13 +13,15 @@ import { OwnSources } from './own-sources.js';
 
 /** tRPC 11 marks its answers in the header `Vary`. Version 10 is recognised by its URLs, and then by the body. */
 const TRPC_URL = /\/trpc\/|[?&]batch=1(?:&|$)/;
+const BATCH = /[?&]batch=1(?:&|$)/;
 const PROCEDURE = /^[\w$-]{1,64}(?:\.[\w$-]{1,64}){0,8}$/;
 /** Only this much of an answer is kept until its end. */
 const BYTES_MAX = 1_000_000;
 /** The status of a success says all, so its first bytes need only show that it comes from tRPC. */
 const HEAD_BYTES = 512;
 const INTERNAL_ERROR = -32_603;
-const SUCCESS = /^\[?\{(?:"id":null,)?"result":/;
+/** Other APIs answer with `result` too, and their paths may end in a user's data, so the whole envelope must fit. */
+const SUCCESS = /^\[?\{(?:"id":null,)?"result":\{(?:"data"|"type"|\})/;
 /** Matches the line of a streamed batch that says how the call with this index has ended. superjson wraps each line. */
 const STREAMED = /^(?:\{"json":)?\[(\d+),0,\[\[(\{"(?:result|error)":.*)$/gm;
 /** Matches a key whose value is a procedure or a router, as in `list: publicProcedure` or `cart: t.router(`. */
@@ -102,7 +104,9 @@ export class TrpcAnswer {
   /** Returns the envelope of each call, by its index in the batch. It is empty if the body is not one of tRPC. */
   private readResults(count: number): (Fields | undefined)[] {
     const text = this.readText();
-    if (this.response.statusCode === 200 && SUCCESS.test(text)) return Array.from({ length: count }, () => ({}));
+    const isBatch = BATCH.test(this.url);
+    if (this.response.statusCode === 200 && SUCCESS.test(text) && isBatch === text.startsWith('['))
+      return Array.from({ length: count }, () => ({}));
     if (this.response.statusCode === 200) return readStream(text, count);
     const isEnvelope = (entry: Fields): boolean => 'result' in entry || 'code' in unwrap(entry.error);
     const entries = [jsonIn(text)].flat().map(fieldsOf);
