@@ -5,12 +5,7 @@
  */
 import { RISING_MS, UNFOLDING_MS } from '@muster/reports';
 import { isPage, rankSeverity } from '../severity/severity.js';
-import {
-  buildCulpritConditionId,
-  buildReleaseConditionId,
-  buildRepairConditionId,
-  PAGING,
-} from '../state/conditions.js';
+import { buildCulpritConditionId, buildRepairConditionId, PAGING, WORSE_RELEASE } from '../state/conditions.js';
 import { hasSizeGrown, haveManyMoreGoneDown } from '../state/growth.js';
 import type { LastSent } from '../state/last-sent.js';
 import { findLeadingRepair, type Verdict } from '../state/verdict.js';
@@ -141,8 +136,8 @@ const hasUnsentExplanation = ({ current: { fault }, lastSent }: Comparison): boo
   isExplanation(fault) && !lastSent.releasedFaults.some((sentFault) => sentFault === toReleasedFault(fault));
 
 /** True if a release has proven to be worse since the last message, which therefore could not advise a rollback. */
-const hasUnsentRelease = ({ current: { worseRelease }, lastSent }: Comparison): boolean =>
-  worseRelease !== undefined && !(buildReleaseConditionId(worseRelease) in lastSent.known);
+const hasUnsentRelease = ({ current, lastSent }: Comparison): boolean =>
+  current.isReleaseWorse && !(WORSE_RELEASE in lastSent.known);
 
 /**
  * True if a service is blamed only because no other cause was found. Such blame often changes while the measurements

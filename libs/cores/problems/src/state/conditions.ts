@@ -16,7 +16,7 @@ import { isSymptomAmong, listSymptomIds } from './symptom-ids.js';
 
 /**
  * A condition is one statement about a problem that is tracked over time: that the problem is critical, needs a certain
- * repair, has a certain culprit, came with a certain release, or shows a certain symptom.
+ * repair, has a certain culprit, came with a worse release, or shows a certain symptom.
  */
 export interface Condition {
   readonly id: string;
@@ -75,6 +75,8 @@ export interface TrackingContext {
 
 /** The id of the condition which states that a problem is critical. */
 export const PAGING = 'paging';
+/** This condition names no version, because a further release with the same fault is no news. */
+export const WORSE_RELEASE = 'worse-release';
 
 /** The maximum number of conditions kept for one problem. A problem shows at most about 20 at the same time. */
 const CONDITIONS_MAX = 50;
@@ -101,7 +103,7 @@ export const removeTrackingFields = ({
   recentShares: _recentShares,
   otherFaults: _otherFaults,
   culprit: _culprit,
-  worseRelease: _worseRelease,
+  isReleaseWorse: _isReleaseWorse,
   crashedKeys: _crashedKeys,
   lostShare: _lostShare,
   failureIds: _failureIds,
@@ -118,7 +120,6 @@ export const removeTrackingFields = ({
 export const buildRepairConditionId = (repair: Repair): string => `repair/${repair}`;
 export const isRepairCondition = (id: string): boolean => id.startsWith('repair/');
 export const buildCulpritConditionId = (culprit: Culprit): string => `culprit/${culprit}`;
-export const buildReleaseConditionId = (release: string): string => `release/${release}`;
 
 /** Returns the id of the condition that already tracks this symptom, or a new id if no condition tracks it yet. */
 export function chooseSymptomConditionId(symptom: ProblemSymptom, conditions: readonly Condition[]): string {
@@ -172,7 +173,7 @@ function collectSeenConditions(
     ...(isPage(problem.severity) ? [PAGING] : []),
     ...listRepairs(problem).map(buildRepairConditionId),
     buildCulpritConditionId(readCulprit(problem)),
-    ...(problem.worseRelease === undefined ? [] : [buildReleaseConditionId(problem.worseRelease)]),
+    ...(problem.isReleaseWorse ? [WORSE_RELEASE] : []),
   ];
   const seen = new Map<string, readonly string[]>(ids.map((id) => [id, []]));
   for (const symptom of problem.symptoms ?? []) {

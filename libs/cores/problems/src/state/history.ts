@@ -147,12 +147,12 @@ const areKnownAndDifferent = (first: string | undefined, second: string | undefi
 const isSuspicion = ({ kind, downCount }: Finding): boolean => kind === 'lost' && downCount === undefined;
 
 /** Rates how precisely a problem names its cause, from 0 for an unknown cause to 3 for a specific version. */
-function ratePrecision({ cause, fault, worseRelease }: Finding): number {
+function ratePrecision({ cause, fault, isReleaseWorse }: Finding): number {
   if (cause?.kind === 'unknown') return 0;
   // A dependency whose fault is not known gets a low rating, so that a later finding with the fault replaces it.
   // Crashes can point to a server before calls show what is wrong with that server.
   if (cause?.kind === 'dependency' && fault === undefined) return 1;
-  return cause?.kind === 'version' || worseRelease !== undefined ? 3 : 2;
+  return cause?.kind === 'version' || isReleaseWorse ? 3 : 2;
 }
 
 /**

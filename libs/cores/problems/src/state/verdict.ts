@@ -8,7 +8,6 @@ import { type Fault, isFault, type Repair, findRepair } from '../input/fault.js'
 import type { Culprit, Verdict as DiagnosisVerdict } from '../verdict/verdict.js';
 import {
   buildCulpritConditionId,
-  buildReleaseConditionId,
   buildRepairConditionId,
   chooseSymptomConditionId,
   computeLastingShare,
@@ -16,6 +15,7 @@ import {
   PAGING,
   readCulprit,
   type TrackedProblem,
+  WORSE_RELEASE,
 } from './conditions.js';
 import { measureSize, type Size } from './growth.js';
 
@@ -94,7 +94,7 @@ export function buildVerdict(problem: TrackedProblem, affected: Verdict['affecte
     repairs: listRepairs(problem),
     hasUnexplainedOther: otherFaults.some((fault) => fault !== 'recovering' && findRepair(fault) === undefined),
     culprit: readCulprit(problem),
-    worseRelease: problem.worseRelease,
+    isReleaseWorse: problem.isReleaseWorse === true,
     symptoms: symptoms.map((symptom) => ({
       conditionId: chooseSymptomConditionId(symptom, conditions),
       isOfRoutes: symptom.routeIds !== undefined,
@@ -121,13 +121,13 @@ const listConditionIds = ({
   severity,
   repairs,
   culprit,
-  worseRelease,
+  isReleaseWorse,
   symptoms,
 }: Omit<Verdict, 'standing'>): string[] => [
   ...(isPage(severity) ? [PAGING] : []),
   ...repairs.map(buildRepairConditionId),
   buildCulpritConditionId(culprit),
-  ...(worseRelease === undefined ? [] : [buildReleaseConditionId(worseRelease)]),
+  ...(isReleaseWorse ? [WORSE_RELEASE] : []),
   ...symptoms.map(({ conditionId }) => conditionId),
 ];
 
@@ -141,7 +141,10 @@ export function recordVerdict(verdict: Verdict, knownBefore: Beginnings = {}): S
   const known = Object.entries(standing).filter(
     ([id, sinceUnixMs]) => namedIds.includes(id) || (knownBefore[id] ?? -Infinity) >= sinceUnixMs,
   );
-  return { fault, repairs, culprit, leadingSymptom: symptoms[0]?.conditionId, known: Object.fromEntries(known) };
+  // The advice to roll back is news only once, although the comparison may lose its records for a while.
+  const lasting = Object.entries(knownBefore).filter(([id]) => id === WORSE_RELEASE);
+  const leadingSymptom = symptoms[0]?.conditionId;
+  return { fault, repairs, culprit, leadingSymptom, known: Object.fromEntries([...lasting, ...known]) };
 }
 
 export const findLeadingRepair = ({ fault }: Pick<SentVerdict, 'fault'>): Repair | undefined => findRepair(fault);

@@ -11,7 +11,7 @@ import { countMembers } from '../verdict/judge-incident.js';
 import type { Finding, IncidentVerdict } from '../verdict/verdict.js';
 
 export function buildFinding(verdict: IncidentVerdict, words: IncidentWords): Finding {
-  const { key, kind, severity, suspect, fault, otherFaults, culprit, worseRelease } = verdict;
+  const { key, kind, severity, suspect, fault, otherFaults, culprit, isReleaseWorse } = verdict;
   const { title, reason, advice, impact, timeline } = words;
   const releasedFault = toReleasedFault(fault);
   const symptoms = verdict.symptoms.map(({ id, subject, ...otherIds }): ProblemSymptom => ({
@@ -43,7 +43,7 @@ export function buildFinding(verdict: IncidentVerdict, words: IncidentWords): Fi
     ...(fault !== undefined && { faultKind: fault }),
     ...(otherFaults.length > 0 && { otherFaults }),
     ...(crashedKeys.length > 0 && { crashedKeys }),
-    ...(worseRelease !== undefined && { worseRelease }),
+    ...(isReleaseWorse && { isReleaseWorse }),
     culprit,
   };
 }

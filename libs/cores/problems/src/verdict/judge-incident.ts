@@ -16,7 +16,7 @@ import { judgeCause } from './judge-cause.js';
 import { summarizeLoss } from './loss.js';
 import { findOrigins } from './origins.js';
 import { listOtherKeys } from './other-keys.js';
-import { blameNobody, blameService, blameVersion } from './suspects.js';
+import { blameNobody, blameService } from './suspects.js';
 import { listSymptoms } from './symptom-list.js';
 import type { CauseVerdict, ConcernedMember, IncidentVerdict, Suspect } from './verdict.js';
 
@@ -41,7 +41,7 @@ export function judgeIncident(
     suspect: findSuspect(leadingCause, lead),
     fault: lead.fault,
     culprit: leadingCause.isUnknown ? 'unknown' : (lead.culprit ?? 'source'),
-    worseRelease: lead.release?.isWorse ? blameVersion(lead.release, lead.release.service).name : undefined,
+    isReleaseWorse: lead.release?.isWorse === true,
     otherFaults: others.slice(0, incident.severestCount - 1).flatMap(({ fault }) => fault ?? []),
     causes: [lead, ...others],
     symptoms: listSymptoms(incident, origins, context.past),

@@ -47,8 +47,8 @@ export interface Verdict {
   /** Says what is wrong with the leading cause. It is undefined if the evidence does not show that. */
   readonly fault: Fault | undefined;
   readonly culprit: Culprit;
-  /** Names the release that is known to be worse than the one before it, and to have brought the leading cause. */
-  readonly worseRelease: string | undefined;
+  /** True if the leading cause has come with a release that is known to be worse than the one before it. */
+  readonly isReleaseWorse: boolean;
 }
 
 /** A process that has crashed may be known by its node id alone. */
@@ -158,7 +158,7 @@ export interface TrackingFields {
   readonly crashedKeys?: readonly string[];
   readonly otherFaults?: readonly Fault[];
   readonly culprit?: Culprit;
-  readonly worseRelease?: string;
+  readonly isReleaseWorse?: true;
   /** Holds the largest share of one series' good work that is lost. Release 1.4 does not store it. */
   readonly lostShare?: number;
   /** Holds one id for each pair of a series and its error. Release 1.4 does not store them. */
