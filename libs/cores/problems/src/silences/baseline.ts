@@ -62,7 +62,12 @@ export function hasOutgrown(problem: Problem, silence: StoredSilence, nowUnixMs:
     kind === 'acknowledged'
       ? { ...remembered, acknowledgedAtUnixMs: createdAtUnixMs }
       : acceptReturns(remembered, current);
-  const comparison = compareWithLastSent(current, accepted, { nowUnixMs, waitMs: 0, isRouting: false });
+  // The proof that a release has brought the trouble makes that trouble no worse.
+  const comparison = compareWithLastSent({ ...current, isReleaseWorse: false }, accepted, {
+    nowUnixMs,
+    waitMs: 0,
+    isRouting: false,
+  });
   return findWorsening(comparison) !== undefined;
 }
 

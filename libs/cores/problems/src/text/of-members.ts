@@ -204,7 +204,7 @@ export const wordDoubled: Wording<'doubled'> = (cause, { facts }) => {
       members,
       `They run at ${addresses}. Only the newer one, at the second address, is watched and gets requests.`,
     ),
-    advice: 'Give each machine a host name of its own, or each process its own MUSTER_NODE_ID, and restart them.',
+    advice: 'Give each machine a host name of its own, or each process its own node.id, and restart them.',
   };
 };
 
