@@ -41,6 +41,7 @@ describeInBrowser('details', { count: 21, scene: 'oncall', hasQuietLogs: true },
 
   test('the search follows the address, and "/" is a single key like the others', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/leases`);
+    await page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
     const search = page.getByRole('searchbox');
     const isEmptied = () =>
       eventually(

@@ -28,8 +28,9 @@ async function ask(url: string, headersOf: (user: number) => Headers): Promise<v
 
 /** Waits until the heartbeats cover one request for each user, and returns the number of clients. */
 async function countHurt(program: Program, route: string, outcome: string): Promise<number> {
+  // A coordinator takes each heartbeat once, however often it arrives.
   const listEntries = () =>
-    program.coordinator.beats
+    [...new Map(program.coordinator.beats.map((beat) => [beat.seq, beat])).values()]
       .flatMap(({ results }) => results?.hurt ?? [])
       .filter((entry) => entry.of === route && entry.outcome === outcome);
   const countWork = (): number => listEntries().reduce((sum, { n }) => sum + n, 0);
