@@ -292,12 +292,15 @@ export class Baselines {
     }
     const wasSwept = this.sweptIncarnations.get(nodeId) === incarnation;
     const isSeenFromStart = !wasSwept && computeAgeMs(beat) < knownMs + WINDOW_MS;
+    // One heartbeat is allowed for, because heartbeats do not arrive at exact intervals.
+    const hasMissedBeats = beat.seq - 1 > Math.ceil(knownMs / beat.intervalMs) + 1;
     const observesOwnTime = beat.observes?.includes('own-time') ?? true;
     const source: Process = {
       nodeId,
       incarnation,
       baselines: this.findOrAddService(service),
       firstWorkMs: isSeenFromStart ? nowMs : -Infinity,
+      unheardFromMs: hasMissedBeats ? nowMs - computeAgeMs(beat) : undefined,
       firstSeenMs: nowMs,
       lastSeenMs: nowMs,
       usage: undefined,

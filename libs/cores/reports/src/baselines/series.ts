@@ -33,6 +33,7 @@ import {
   findSlowPeriod,
   groupBySource,
   type IsPresent,
+  type Source,
   isSlowPart,
   judge,
   type Judged,
@@ -85,6 +86,9 @@ export interface Detection {
 
 const TAILS = LEVELS.slice(1);
 const NONE: readonly never[] = [];
+
+const isOpening = ({ firstWorkMs, unheardFromMs = Infinity }: Source, atMs: number): boolean =>
+  atMs - Math.min(firstWorkMs, unheardFromMs) < OPENING_MS;
 
 export class Series {
   /** These samples are kept while some of the requests look slow. The oldest sample comes first. */
@@ -309,8 +313,7 @@ export class Series {
       lastMs,
       hasEnded: areMostQuickAgain(judged, new Set(nodeIds), level),
       lastedMs: this.updateLastedMs(detection, slowSamples, lastMs),
-      isSinceStart:
-        previous?.isSinceStart ?? ofSlowMembers.every(({ source }) => sinceMs - source.firstWorkMs < OPENING_MS),
+      isSinceStart: previous?.isSinceStart ?? ofSlowMembers.every(({ source }) => isOpening(source, sinceMs)),
       now: sumSamples(ofSlowMembers),
       usual,
       isAgainstPeers: usual !== this.usual,

@@ -23,6 +23,8 @@ export interface Source {
    * seen the process start.
    */
   readonly firstWorkMs: number;
+  /** This is the start of a process whose first heartbeats were missed, since it may have worked in that time. */
+  readonly unheardFromMs?: number | undefined;
   lastSeenMs: number;
 }
 
