@@ -5,6 +5,7 @@
  */
 import { storableText } from '../database/postgres-text.js';
 import { fieldTermsIn, idTerm } from '../terms/field-terms.js';
+import { summarize, type Summary } from '../terms/summary.js';
 import { levelTerm, NEIGHBOURS_TERM, serviceTerm, termsIn } from '../terms/terms.js';
 import { bigintArray, intArray, textArray, timeArray, uuidArray } from './binary-arrays.js';
 import type { LogEntry, Slice } from './slices.js';
@@ -17,15 +18,16 @@ const TERMS_MIN = 512;
 /** What a row of `log_id`, a term and a row of `log_block` take on disk, with their indexes. */
 export const DISK_BYTES = { id: 85, term: 7, block: 1000 };
 
-/** The ten parameters of `selectSlices`; the first holds the ids. Only those that become blocks get terms. */
+/** The ten parameters of `selectSlices`; the first holds the ids. Only those that become blocks get terms and a summary. */
 export function sliceParameters(slices: readonly Slice[], isBlock = (_slice: Slice): boolean => true): unknown[] {
   const terms = slices.map((slice) => (isBlock(slice) ? termsOf(slice) : new Int32Array()));
   let [last, lastTerm] = [0, 0];
-  const bounds = slices.map(({ entries }, index) => ({
-    service: entries[0]!.service,
-    level: entries[0]!.level,
+  const bounds = slices.map((slice, index) => ({
+    service: slice.entries[0]!.service,
+    level: slice.entries[0]!.level,
+    summary: isBlock(slice) ? summaryOf(slice) : null,
     first: last + 1,
-    last: (last += entries.length),
+    last: (last += slice.entries.length),
     first_term: lastTerm + 1,
     last_term: (lastTerm += terms[index]!.length),
   }));
@@ -49,12 +51,12 @@ export function columnsOf(all: readonly LogEntry[]): unknown[] {
 
 /** One row for each slice. `at` is the number of the first parameter. */
 export const selectSlices = (at: number): string => `
-  SELECT service, level, first, last, ($${at}::uuid[])[first:last] AS ids, ($${at + 1}::timestamptz[])[first:last] AS times,
+  SELECT service, level, summary, first, last, ($${at}::uuid[])[first:last] AS ids, ($${at + 1}::timestamptz[])[first:last] AS times,
     ($${at + 2}::bigint[])[first:last] AS topic_offsets, ($${at + 3}::text[])[first:last] AS sources,
     ($${at + 4}::text[])[first:last] AS producer_ids, ($${at + 5}::text[])[first:last] AS messages,
     ($${at + 6}::text[])[first:last] AS attributes, ($${at + 7}::int[])[first_term:last_term] AS terms,
     ($${at + 9}::int[])[first:last] AS id_terms
-  FROM json_to_recordset($${at + 8}) AS bounds(service text, level text, first int, last int, first_term int, last_term int)`;
+  FROM json_to_recordset($${at + 8}) AS bounds(service text, level text, summary jsonb, first int, last int, first_term int, last_term int)`;
 
 /**
  * Common table expressions that write the rows of `select` as blocks. Beyond the columns of a slice, these rows need
@@ -68,12 +70,21 @@ export const writeBlocks = (select: string): string => `
       topic_partitions, topic_offsets
     FROM blocks RETURNING 1
   ), indexed AS (
-    INSERT INTO log_block (block, newest, oldest, stored_at, week, records, bytes, level, service, terms, id_terms)
+    INSERT INTO log_block (block, newest, oldest, stored_at, week, records, bytes, level, service, terms, id_terms, summary)
     SELECT block, times[records], times[1], stored_at, week, records,
-      log_block_data_bytes(block, week) + ${DISK_BYTES.block} + ${DISK_BYTES.id} * records + ${DISK_BYTES.term} * (records + cardinality(terms)),
-      level, service, terms || array_fill(${NEIGHBOURS_TERM}, ARRAY[greatest(1, ${TERMS_MIN} - cardinality(terms))]), id_terms
+      log_block_data_bytes(block, week) + ${DISK_BYTES.block} + ${DISK_BYTES.id} * records + ${DISK_BYTES.term} * (records + cardinality(terms))
+        + coalesce(pg_column_size(summary), 0),
+      level, service, terms || array_fill(${NEIGHBOURS_TERM}, ARRAY[greatest(1, ${TERMS_MIN} - cardinality(terms))]), id_terms, summary
     FROM blocks WHERE (SELECT count(*) FROM data) > 0
   )`;
+
+function summaryOf({ entries }: Slice): Summary | null {
+  const summary = summarize(
+    entries.map(({ message }) => storableText(message)),
+    entries.map(({ attributes }) => attributes),
+  );
+  return summary.templates === undefined && Object.keys(summary.attributes).length === 0 ? null : summary;
+}
 
 /** The server sorts the terms, which is much faster if they are in order already. */
 function termsOf({ entries }: Slice): Int32Array {

@@ -19,6 +19,7 @@ import { FailingMembers1766900000000 } from './migrations/1766900000000-failing-
 import { ColumnGrants1767000000000 } from './migrations/1767000000000-column-grants.js';
 import { LogLookups1767100000000 } from './migrations/1767100000000-log-lookups.js';
 import { DatabaseId1767200000000 } from './migrations/1767200000000-database-id.js';
+import { BlockSummaries1767300000000 } from './migrations/1767300000000-block-summaries.js';
 
 /** Any number, the same in all replicas. */
 const MIGRATION_LOCK = 7_316_508_312;
@@ -45,6 +46,7 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
     ColumnGrants1767000000000,
     LogLookups1767100000000,
     DatabaseId1767200000000,
+    BlockSummaries1767300000000,
   ],
   migrationsTableName: 'consumer_migration',
   installExtensions: false,

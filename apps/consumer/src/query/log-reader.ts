@@ -15,16 +15,9 @@ import { queryRows } from '../database/query-rows.js';
 import { queryTimeout } from './answers.js';
 import { encodeCursor } from './cursor.js';
 import type { EventFilter, LogFilter, Page } from './filters.js';
-import {
-  beginCount,
-  type CountSoFar,
-  finishCount,
-  type LogRow,
-  newestMatches,
-  type Run,
-  storedServices,
-} from './log-search.js';
+import { countMatches, type LogRow, newestMatches, type Store, storedServices } from './log-search.js';
 import { bytesOfJson, isOversize, withinPageBytes } from './page-bytes.js';
+import { type InSnapshot, inTurns, type Run } from './turns.js';
 
 export interface LogItem {
   readonly id: string;
@@ -51,34 +44,22 @@ interface EventRow {
   readonly event: ClusterEvent;
 }
 
-type InSnapshot = <T>(work: (run: Run) => Promise<T>) => Promise<T>;
-
 @Injectable()
 export class LogReader {
   constructor(private readonly database: Database) {}
 
   async logs({ limit, ...search }: LogFilter & Page, callerGone?: AbortSignal): Promise<ListOf<LogItem>> {
-    const searching = this.search(
-      (inSnapshot) => inSnapshot((run) => newestMatches(run, search, limit + 1, this.database.layout)),
-      callerGone,
-    );
+    const searching = this.search((run, store) => newestMatches(run, search, limit + 1, store), callerGone);
     this.database.precedence.grant(searching);
     return pageOf(await searching, limit, itemOf);
   }
 
-  /** The embedded database has one connection and no other users, so a count gives the connection up between its statements. */
   count(filter: LogFilter, callerGone?: AbortSignal): Promise<number> {
-    const { database } = this;
-    const begin = (run: Run): Promise<CountSoFar> => beginCount(run, filter, database.layout);
-    return this.search(async (inSnapshot) => {
-      if (database.state().kind !== 'pglite')
-        return inSnapshot(async (run) => finishCount(run, filter, await begin(run)));
-      return finishCount((statement) => inSnapshot((run) => run(statement)), filter, await inSnapshot(begin));
-    }, callerGone);
+    return this.search((run, store) => countMatches(run, filter, store), callerGone);
   }
 
   services(callerGone?: AbortSignal): Promise<string[]> {
-    return this.search((inSnapshot) => inSnapshot((run) => storedServices(run, this.database.layout)), callerGone);
+    return this.search((run, { layout }) => storedServices(run, layout), callerGone);
   }
 
   async events(
@@ -105,10 +86,13 @@ export class LogReader {
   }
 
   /** The statement timeout applies to a search as a whole. This also holds in the embedded database, which has none. */
-  private search<T>(work: (inSnapshot: InSnapshot) => Promise<T>, callerGone: AbortSignal | undefined): Promise<T> {
+  private search<T>(work: (run: Run, store: Store) => Promise<T>, callerGone: AbortSignal | undefined): Promise<T> {
     return this.database.asQuery(() => {
       const endMs = performance.now() + this.database.statementTimeoutMs;
-      return work((part) => this.inSnapshot(part, endMs, callerGone));
+      const inSnapshot: InSnapshot = (part) => this.inSnapshot(part, endMs, callerGone);
+      const takesTurns = this.database.state().kind === 'pglite';
+      const whole = (run: Run): Promise<T> => work(run, { layout: this.database.layout, takesTurns });
+      return takesTurns ? inTurns(inSnapshot, whole) : inSnapshot(whole);
     }, callerGone);
   }
 

@@ -1,8 +1,9 @@
 /** The SQL that finds log records in rows and in blocks. Pure. */
 import { storableText } from '../database/postgres-text.js';
 import { attributeSought, sourceTerm, wordsSought } from '../terms/field-terms.js';
+import { isDecidedByTemplates } from '../terms/summary.js';
 import { levelTerm, NEIGHBOURS_TERM, serviceTerm, termsSought } from '../terms/terms.js';
-import { textRules, traceRule } from './attribute-rules.js';
+import { type AttributeFilter, textRules, traceRule } from './attribute-rules.js';
 import type { Cursor } from './cursor.js';
 import { type Bind, equalsAttribute, matchesRule } from './field-conditions.js';
 import type { LogFilter } from './filters.js';
@@ -10,7 +11,11 @@ import { bytesOfJson, withinPageBytes } from './page-bytes.js';
 import { spellingsOf, withOneSigma } from './spellings.js';
 
 export type Statement = readonly [sql: string, parameters: unknown[]];
-export type Search = LogFilter & { readonly cursor?: Cursor | undefined };
+export interface Search extends LogFilter {
+  readonly cursor?: Cursor | undefined;
+  /** Blocks with a higher number are left out. */
+  readonly lastBlock?: string | undefined;
+}
 
 export interface BlockPlace {
   readonly block: string;
@@ -18,6 +23,8 @@ export interface BlockPlace {
 }
 
 export interface FoundBlock extends BlockPlace {
+  /** Where its row of `log_block` was when it was listed. */
+  readonly ctid: string;
   readonly newest: Date;
   readonly bytes: number;
   readonly is_wanted: boolean;
@@ -26,7 +33,7 @@ export interface FoundBlock extends BlockPlace {
 }
 
 const ITEM = 'id, time, level, service, source, producer_id, message';
-const PLACE = `block, to_char(week, 'YYYY-MM-DD') AS week, newest, bytes`;
+const PLACE = `block, to_char(week, 'YYYY-MM-DD') AS week, ctid, newest, bytes`;
 const NEWEST_BLOCKS = 'ORDER BY newest DESC, block DESC';
 /** So many recent rows are read backwards, without reading ahead. */
 const SAMPLED_ROWS = 256;
@@ -73,10 +80,17 @@ function mayBeOnPage(search: Search, limit: number, bind: Bind): string {
     WHERE ${recordMatches(search, bind)} ORDER BY time DESC OFFSET ${limit - 1} LIMIT 1), '-infinity')`;
 }
 
-export const recordCount = (source: Source, search: Search): Statement =>
+/** Counts the records that are not in blocks, and tells the number of the last block that was written until then. */
+export const rowCount = (tables: readonly string[], search: Search): Statement =>
+  statement((bind) => {
+    const counts = tables.map((table) => `(SELECT count(*) FROM ${table} WHERE ${recordMatches(search, bind)})`);
+    return `SELECT ${counts.join(' + ')} AS count, CASE WHEN is_called THEN last_value ELSE 0 END AS last_block
+      FROM log_block_block_seq`;
+  });
+
+export const recordCount = (source: readonly BlockPlace[], search: Search): Statement =>
   statement((bind) => {
     const matches = recordMatches(search, bind);
-    if (typeof source === 'string') return `SELECT count(*) FROM ${source} WHERE ${matches}`;
     // The server would unpack the other arrays too, although nothing reads them. Any one array gives the rows.
     const read = COLUMNS.filter(([, name]) => new RegExp(`\\b${name}\\b`).test(matches));
     const isForText = search.q !== undefined && (search.attribute ?? search.traceId) === undefined;
@@ -90,6 +104,35 @@ export const recordCount = (source: Source, search: Search): Statement =>
     return `SELECT count(*) FROM ${unpack(source, columns, 'true', bind)} WHERE ${matches}`;
   });
 
+/** A summary counts one text or one attribute, and knows nothing of their combinations. */
+export function isSummarized({ q, attribute = [], traceId, source, parts }: Search): boolean {
+  if ((traceId ?? source ?? parts) !== undefined) return false;
+  if (q === undefined) return attribute.length === 1;
+  return attribute.length === 0 && spellingsOf(storableText(q)).every(isDecidedByTemplates);
+}
+
+/** Gives `counts`: the number of matches by block, or null where the summary does not tell. Needs `isSummarized`. */
+export const summaryCounts = (blocks: readonly FoundBlock[], search: Search): Statement =>
+  statement((bind) => {
+    const { q, attribute: [attribute] = [] } = search;
+    const count =
+      attribute === undefined
+        ? `CASE WHEN NOT ${mayHaveTextInAttributes(blocks, search, bind)} THEN ${countInTemplates(q ?? '', bind)} END`
+        : countInAttributes(attribute, bind);
+    return `SELECT json_object_agg(block, ${count}) AS counts FROM log_block
+      WHERE ctid = ANY (${bind(blocks.map(({ ctid }) => ctid))}::tid[]) AND (${blockInside(search, bind)}) IS TRUE`;
+  });
+
+/** Without templates there is no row to sum up, which gives null. */
+const countInTemplates = (q: string, bind: Bind): string =>
+  `(SELECT sum(CASE WHEN ${messageContains(q, bind)} THEN records::int ELSE 0 END)
+    FROM jsonb_each(summary -> 'templates') AS templates(message, records))`;
+
+const countInAttributes = ({ name, value }: AttributeFilter, bind: Bind): string =>
+  spellingsOf(storableText(value))
+    .map((text) => `(summary -> 'attributes' -> ${bind(storableText(name))}::text -> ${bind(text)}::text)::int`)
+    .join(' + ');
+
 /**
  * Of the next `limit` blocks in the time range, selects those that may match, and always the last one. The limit is
  * hidden from the planner, so that it follows the index even if it expects few blocks.
@@ -102,7 +145,7 @@ export const blocksByTime = (search: Search, after: FoundBlock | undefined, limi
       ? `(is_unindexed OR block IN (${termConditions(search, bind).map(among).join(' UNION ALL ')} OFFSET 0))`
       : undefined;
     return `WITH next AS (
-        SELECT block, week, newest, bytes, service, level, id_terms IS NULL AS is_unindexed FROM log_block
+        SELECT block, week, ctid, newest, bytes, service, level, id_terms IS NULL AS is_unindexed FROM log_block
         WHERE ${blockInRange(search, after, bind)} ${NEWEST_BLOCKS} LIMIT (SELECT ${limit})
       ), judged AS (
         SELECT *, ${all(kindMatches(search, bind), mayHaveContent)} AS is_wanted, row_number() OVER () = ${limit} AS is_last FROM next
@@ -117,7 +160,8 @@ export const blocksByTime = (search: Search, after: FoundBlock | undefined, limi
 export const blocksByTerms = (search: Search, after: FoundBlock | undefined, limit: number): Statement =>
   statement((bind) => {
     const found = [...termConditions(search, bind), ...(isByContent(search) ? ['id_terms IS NULL'] : [])].map(
-      (condition) => `SELECT block, week, newest, oldest, bytes, service, level FROM log_block WHERE ${condition}`,
+      (condition) =>
+        `SELECT block, week, ctid, newest, oldest, bytes, service, level FROM log_block WHERE ${condition}`,
     );
     return `SELECT ${PLACE}, true AS is_wanted, row_number() OVER () = ${limit} AS is_last FROM (
       SELECT * FROM (${found.join(' UNION ')} OFFSET 0) AS found
@@ -127,7 +171,7 @@ export const blocksByTerms = (search: Search, after: FoundBlock | undefined, lim
 /** Sums up the blocks that lie wholly in the time range, and lists those that cross one of its ends. */
 export const blockCount = (search: Search): Statement =>
   statement((bind) => {
-    const isInside = `oldest >= ${bind(search.from ?? '-infinity')} AND newest < ${bind(search.to ?? 'infinity')}`;
+    const isInside = blockInside(search, bind);
     return `SELECT coalesce(sum(records) FILTER (WHERE ${isInside}), 0) AS count,
         coalesce(json_agg(json_build_object('block', block::text, 'week', week)) FILTER (WHERE NOT (${isInside})), '[]') AS edges
       FROM log_block WHERE ${kindMatches(search, bind)} AND ${blockInRange(search, undefined, bind)}`;
@@ -197,13 +241,12 @@ function recordMatches(search: Search, bind: Bind): string {
     ...attribute.map(({ name, value }) =>
       inAnySpelling(value, (text) => equalsAttribute({ name: storableText(name), value: text }, bind)),
     ),
-    q &&
-      any(
-        inAnySpelling(q, (text) => contains(withOneSigma(text), bind)),
-        ...textRules(storableText(q)).map((rule) => matchesRule(rule, bind)),
-      ),
+    q && any(messageContains(q, bind), ...textRules(storableText(q)).map((rule) => matchesRule(rule, bind))),
   );
 }
+
+const messageContains = (q: string, bind: Bind): string =>
+  inAnySpelling(q, (text) => contains(withOneSigma(text), bind));
 
 /**
  * `ILIKE` is slow, so most messages are ruled out by a part of the text first. It is also several times as fast in the
@@ -233,13 +276,17 @@ const plainPartOf = (text: string): string =>
 const kindMatches = ({ level, service }: Search, bind: Bind): string =>
   all(level && `level = ANY (${bind(level)})`, service && `service = ${bind(service)}`);
 
-function blockInRange({ from, to, cursor }: Search, after: FoundBlock | undefined, bind: Bind): string {
+const blockInside = ({ from, to }: Search, bind: Bind): string =>
+  `oldest >= ${bind(from ?? '-infinity')} AND newest < ${bind(to ?? 'infinity')}`;
+
+function blockInRange({ from, to, cursor, lastBlock }: Search, after: FoundBlock | undefined, bind: Bind): string {
   const untilUnixMs = Math.min(to?.getTime() ?? Infinity, cursor?.timeUnixMs ?? Infinity);
   const until = untilUnixMs === Infinity ? undefined : `${bind(new Date(untilUnixMs))}::timestamptz`;
   return all(
     from && `newest >= ${bind(from)}`,
     // A block does not cross midnight, which bounds the scan of the index.
     until && `oldest <= ${until} AND newest < date_trunc('day', ${until}, 'UTC') + interval '24 hours'`,
+    lastBlock && `block <= ${bind(lastBlock)}`,
     after && `(newest, block) < (${bind(after.newest)}, ${bind(after.block)})`,
   );
 }

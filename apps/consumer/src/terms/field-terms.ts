@@ -36,14 +36,20 @@ export function idTerm(id: string): number {
   return (folded >>> 0) % SHARED_TERMS;
 }
 
+/** Calls `take` for the members of JSON texts, at any depth. An object, an array and a string without a name give no value. */
+export function eachMember(json: string, take: (name: string, value: string | undefined) => void): void {
+  MEMBER.lastIndex = 0;
+  for (let match = MEMBER.exec(json); match !== null; match = MEMBER.exec(json))
+    take(unescaped(match[1]!), match[2] === undefined ? match[3] : unescaped(match[2]));
+}
+
 /** The distinct terms of records. `attributes` holds their JSON texts, in which numbers count as they are written. */
 export function fieldTermsIn(attributes: string, sources: Iterable<string>): number[] {
   const terms = new Set<number>();
   for (const source of new Set(sources)) terms.add(sourceTerm(source));
-  for (const [, name = '', text, literal] of attributes.matchAll(MEMBER)) {
-    const value = text === undefined ? literal : unescaped(text);
-    if (value !== undefined) addAttribute(terms, unescaped(name), value);
-  }
+  eachMember(attributes, (name, value) => {
+    if (value !== undefined) addAttribute(terms, name, value);
+  });
   for (const term of termsIn(attributes.match(BEYOND_ASCII)?.join('\n') ?? '')) terms.add(term);
   return [...terms];
 }
