@@ -12,15 +12,8 @@ interface WideOptions {
 
 const PARTS: Readonly<Record<string, (options: WideOptions) => Promise<Timing[]>>> = {
   gateway: async () => (await import('./gateway.js')).timeGateway(),
-  embedded: async ({ records }) => (await import('./logs.js')).timeLogs(records),
-  async postgres({ records }) {
-    const [{ timeLogs }, { running }, { OwnPostgres }] = await Promise.all([
-      import('./logs.js'),
-      import('../storage/stage.js'),
-      import('@muster/test-servers'),
-    ]);
-    return running(OwnPostgres.start(), (postgres) => timeLogs(records, postgres));
-  },
+  embedded: async ({ records }) => (await import('./logs.js')).timeLogs('embedded', 1000 * Math.ceil(records / 10_000)),
+  postgres: async ({ records }) => (await import('./logs.js')).timeLogs('PostgreSQL', records),
   fleet: async ({ members }) => (await import('./fleet.js')).timeFleet(members),
 };
 
@@ -34,7 +27,7 @@ export function addWideBenchmark(
     .command('wide')
     .description('each feature by command line, API and page, on a usual input and a tenfold one; the worst gap first')
     .option('--only <parts>', names.join(', '), someOf(names), names)
-    .option('--records <n>', 'the usual number of log records, in whole thousands', count, 100_000)
+    .option('--records <n>', 'the usual number of log records, in whole thousands; embedded: a tenth', count, 100_000)
     .option('--members <n>', 'the usual number of members', count, 200)
     .option('--json', 'machine-readable')
     .action(async (options: WideOptions) => {

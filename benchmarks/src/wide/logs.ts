@@ -1,28 +1,30 @@
-/** Times the intake and the queries of log records in a local cluster, on the embedded database or on PostgreSQL. */
+/** Times the intake and the queries of log records on the embedded database, or on Kafka and PostgreSQL. */
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { programOf, scratchFolder, until } from '@muster/test-cluster';
-import type { OwnPostgres } from '@muster/test-servers';
-import { LocalCluster } from '../local-cluster.js';
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { scratchFolder, until } from '@muster/test-cluster';
 import { recordOf } from '../storage/records.js';
+import { type Database, type LogStage, withLogStage } from './log-stage.js';
 import { get, measure, runMuster, type Use } from './meter.js';
 import { timePages } from './page.js';
 import type { Size, Timing } from './ranking.js';
 
-const PORT_OFFSET = 17_000;
-const [PRODUCER, CONSUMER] = [8082, 8083].map((port) => `http://127.0.0.1:${port + PORT_OFFSET}`);
 const POST_RECORDS = 1000;
 const WAIT_MS_MAX = 900_000;
 /** `grep` takes too little time for one run to show in the ticks of the system. */
 const GREP_RUNS = 10;
+const TAILED_POSTS = 5;
+const ABSENT_PHRASE = '?q=captured+from+index';
 
 /** Each holds a query, and the text with which `grep` counts the same lines. */
 const QUERIES: Readonly<Record<string, readonly [query: string, grep?: string]>> = {
   'count a common word': ['/count?q=answered', 'answered'],
   'count a common attribute': ['/count?attribute=statusCode%3D200', '"statusCode":200'],
-  'an absent phrase of common words': ['?q=captured+from+index', 'captured from index'],
+  'count an attribute with 250 values': ['/count?attribute=durationMs%3D17', '"durationMs":17,'],
+  'an absent phrase of common words': [ABSENT_PHRASE, 'captured from index'],
   'a rare word': ['?q=quarantine', 'quarantine'],
   'a trace': [`?traceId=${recordOf(4711, 0, 'ordered').attributes['trace_id']}`],
   'a page of 1,000 records': ['?limit=1000'],
@@ -54,6 +56,24 @@ function formatLine(n: number, fromUnixMs: number): string {
   });
 }
 
+/** Asks for the newest records again and again while another query runs, and returns the longest wait as a remark. */
+async function askBeside(logsUrl: string, query: string): Promise<string> {
+  const isAnswered = get(logsUrl + query).then(() => true);
+  const waitsMs: number[] = [];
+  do {
+    const fromMs = performance.now();
+    await get(`${logsUrl}?limit=20`);
+    waitsMs.push(performance.now() - fromMs);
+  } while (!(await Promise.race([isAnswered, Promise.resolve(false)])));
+  return `longest wait ${Math.round(Math.max(...waitsMs))} ms`;
+}
+
+async function readLogEvents(stream: Readable, count: number): Promise<void> {
+  let shownCount = 0;
+  for await (const line of createInterface(stream)) if (line === 'event: log' && ++shownCount === count) break;
+  stream.destroy();
+}
+
 class LogBench {
   readonly timings: Timing[] = [];
   private readonly fromUnixMs = Date.now() - 3_600_000;
@@ -61,46 +81,47 @@ class LogBench {
 
   constructor(
     private readonly database: string,
-    private readonly pids: readonly number[],
-    private readonly gatewayUrl: string,
+    private readonly stage: LogStage,
     private readonly file: string,
   ) {}
 
   async fill(size: Size, records: number): Promise<void> {
-    const firsts = Array.from(
-      { length: (records - this.sentCount) / POST_RECORDS },
-      (_, at) => this.sentCount + at * POST_RECORDS,
-    );
-    const bodies = firsts.map((first) =>
-      Array.from({ length: POST_RECORDS }, (_, at) => formatLine(first + at, this.fromUnixMs)),
-    );
+    const bodies = this.makeBodies((records - this.sentCount) / POST_RECORDS);
     for (const lines of bodies) appendFileSync(this.file, `${lines.join('\n')}\n`);
     await this.time('take in 1,000 records', size, () => this.store(bodies), { runs: 1, count: bodies.length });
   }
 
   async query(size: Size): Promise<void> {
+    const logsUrl = `${this.stage.consumerUrl}/logs`;
     for (const [feature, [query, text]] of Object.entries(QUERIES))
       await this.time(
         feature,
         size,
-        () => get(`${CONSUMER}/logs${query}`),
+        () => get(logsUrl + query),
         {},
         text === undefined ? undefined : await this.grep(text),
       );
-    await this.time('muster logs', size, () => runMuster(['logs', '--url', this.gatewayUrl]));
-    await this.time('the newest records beside a count', size, async () => {
-      const counting = get(`${CONSUMER}/logs/count?q=e`);
-      const waitsMs: number[] = [];
-      const isCounted = counting.then(() => true);
-      do {
-        const fromMs = performance.now();
-        await get(`${CONSUMER}/logs?limit=20`);
-        waitsMs.push(performance.now() - fromMs);
-      } while (!(await Promise.race([isCounted, Promise.resolve(false)])));
-      return `longest wait ${Math.round(Math.max(...waitsMs))} ms`;
-    });
-    const page = [`logs, ${this.database}: the page`, `${this.gatewayUrl}/ui/logs`, 'is valid'] as const;
-    this.timings.push(...(await timePages(this.pids, size, [page])));
+    await this.time('muster logs', size, () => runMuster(['logs', '--url', this.stage.gatewayUrl]));
+    await this.time('the newest records beside a count', size, () => askBeside(logsUrl, '/count?q=e'));
+    await this.time('the newest records beside a search', size, () => askBeside(logsUrl, ABSENT_PHRASE));
+    const page = [`logs, ${this.database}: the page`, `${this.stage.gatewayUrl}/ui/logs`, 'is valid'] as const;
+    this.timings.push(...(await timePages(this.stage.pids, size, [page])));
+  }
+
+  async tail(): Promise<void> {
+    const work = async (): Promise<void> => {
+      const { body } = await fetch(`${this.stage.consumerUrl}/logs/tail`);
+      const shown = readLogEvents(Readable.fromWeb(body!), TAILED_POSTS * POST_RECORDS);
+      await Promise.all([shown, this.store(this.makeBodies(TAILED_POSTS))]);
+    };
+    await this.time('take in 1,000 records, with a live tail', 'large', work, { runs: 2, count: TAILED_POSTS });
+  }
+
+  /** `args` make `muster` move so many records. */
+  async move(command: 'backup' | 'restore', args: readonly string[], records: number): Promise<void> {
+    const work = (): Promise<string> =>
+      runMuster([command, ...args, '--only', 'database', '--url', this.stage.gatewayUrl]);
+    await this.time(`muster ${command}, for 1,000 records`, 'large', work, { runs: 1, count: records / 1000 });
   }
 
   /** The first kind of line stands for the peer of the others. */
@@ -108,11 +129,25 @@ class LogBench {
     let peer: Timing['peer'];
     for (const [name, makeLine] of Object.entries(LONG_LINES)) {
       const format = (): string => JSON.stringify({ service: 'hooks', msg: makeLine().slice(0, LONG_CHARS) });
-      const makeBodies = (): string[][] =>
+      const makeLongBodies = (): string[][] =>
         Array.from({ length: lineCount / 100 }, () => Array.from({ length: 100 }, format));
-      const { cpuMs } = await this.time(`store ${name}`, 'large', () => this.store(makeBodies()), { runs: 2 }, peer);
+      const { cpuMs } = await this.time(
+        `store ${name}`,
+        'large',
+        () => this.store(makeLongBodies()),
+        { runs: 2 },
+        peer,
+      );
       peer ??= { name, cpuMs };
     }
+  }
+
+  private makeBodies(count: number): string[][] {
+    return Array.from({ length: count }, (_, post) =>
+      Array.from({ length: POST_RECORDS }, (__, at) =>
+        formatLine(this.sentCount + post * POST_RECORDS + at, this.fromUnixMs),
+      ),
+    );
   }
 
   private async time(
@@ -126,7 +161,7 @@ class LogBench {
       feature: `logs, ${this.database}: ${feature}`,
       size,
       peer,
-      ...(await measure(this.pids, work, use)),
+      ...(await measure(this.stage.pids, work, use)),
     };
     this.timings.push(timing);
     return timing;
@@ -143,41 +178,46 @@ class LogBench {
   private async store(bodies: readonly (readonly string[])[]): Promise<void> {
     for (const lines of bodies) {
       const request = { method: 'POST', headers: { 'content-type': 'application/x-ndjson' }, body: lines.join('\n') };
-      await until('the intake', WAIT_MS_MAX, async () => (await fetch(`${PRODUCER}/logs`, request)).ok || undefined);
+      await until(
+        'the intake',
+        WAIT_MS_MAX,
+        async () => (await fetch(`${this.stage.producerUrl}/logs`, request)).ok || undefined,
+      );
       this.sentCount += lines.length;
     }
     const isStored = async (): Promise<true | undefined> => {
-      const { count } = (await (await fetch(`${CONSUMER}/logs/count`)).json()) as { count: number };
-      return count >= this.sentCount || undefined;
+      const { count } = (await (await fetch(`${this.stage.consumerUrl}/logs/count`)).json()) as { count: number };
+      return count >= this.stage.storedCount + this.sentCount || undefined;
     };
     await until(`${this.sentCount} stored records`, WAIT_MS_MAX, isStored, 200);
   }
 }
 
-/** `records` is the usual number. Without `postgres`, the embedded database is timed. */
-export async function timeLogs(records: number, postgres?: OwnPostgres): Promise<Timing[]> {
-  const folder = scratchFolder('wide');
-  const cluster = LocalCluster.start({
-    portOffset: PORT_OFFSET,
-    program: programOf('cli'),
-    arguments: ['--coordinators', '1', '--producers', '1', '--rate', '0'],
-    env: postgres === undefined ? {} : { MUSTER_DATABASE_URL: postgres.url },
-  });
-  try {
-    await cluster.allHealthy(4);
-    const pids = [cluster.pid, ...(postgres === undefined ? [] : [postgres.pid])];
-    const bench = new LogBench(postgres ? 'PostgreSQL' : 'embedded', pids, cluster.gatewayUrl, join(folder, 'app.log'));
-    for (const [size, count] of [
-      ['usual', records],
-      ['large', 10 * records],
-    ] as const) {
-      await bench.fill(size, count);
-      await bench.query(size);
-    }
-    await bench.storeLongLines(1000);
+/** Runs `work` on a new cluster with an empty database. */
+const withBench = (database: Database, file: string, work: (bench: LogBench) => Promise<void>): Promise<Timing[]> =>
+  withLogStage(database, async (stage) => {
+    const bench = new LogBench(database, stage, file);
+    await work(bench);
     return bench.timings;
+  });
+
+/** `records` is the usual number. Only so many are saved and restored, because the large number would take minutes. */
+export async function timeLogs(database: Database, records: number): Promise<Timing[]> {
+  const folder = scratchFolder('wide');
+  const [file, backup] = [join(folder, 'app.log'), join(folder, 'backup')];
+  try {
+    const timings = await withBench(database, file, async (bench) => {
+      await bench.fill('usual', records);
+      await bench.query('usual');
+      await bench.move('backup', [backup], records);
+      await bench.fill('large', 10 * records);
+      await bench.query('large');
+      await bench.tail();
+      await bench.storeLongLines(1000);
+    });
+    const restore = (bench: LogBench): Promise<void> => bench.move('restore', [backup, '--confirm', 'muster'], records);
+    return [...timings, ...(await withBench(database, file, restore))];
   } finally {
-    await cluster.stop();
     rmSync(folder, { recursive: true, force: true });
   }
 }

@@ -15,12 +15,24 @@ export interface Use {
   readonly count?: number;
 }
 
-const sumCpuMs = (pids: readonly number[]): number =>
-  1000 * pids.flatMap(threadsOf).reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);
+/** Leaves out a process that has ended since it was listed, as those of PostgreSQL do. */
+function sumOver(pids: readonly number[], read: (pid: number) => number): number {
+  return pids.reduce((sum, pid) => {
+    try {
+      return sum + read(pid);
+    } catch (error) {
+      if (['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return sum;
+      throw error;
+    }
+  }, 0);
+}
 
-/** The commands that a benchmark runs have ended before they can be asked, so their parent tells their time. */
-const readEndedCpuMs = (): number =>
-  1000 * (cpuSecondsOf([process.pid], { withEndedChildren: true }) - cpuSecondsOf([process.pid]));
+const readOwnCpuMs = (pid: number): number =>
+  1000 * threadsOf(pid).reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);
+
+/** A process that has ended cannot be asked, so its parent tells its time. */
+const readEndedCpuMs = (parentPid: number): number =>
+  1000 * (cpuSecondsOf([parentPid], { withEndedChildren: true }) - cpuSecondsOf([parentPid]));
 
 /** Counts these processes with their descendants, and the commands that `work` runs. `work` may return a remark. */
 export async function measure(
@@ -28,8 +40,9 @@ export async function measure(
   work: () => Promise<string | void>,
   { runs = 3, count = 1 }: Use = {},
 ): Promise<Cost> {
-  const pids = rootPids.flatMap(processTree);
-  const readCpuMs = (): number => sumCpuMs(pids) + readEndedCpuMs();
+  const listPids = (): number[] => [...new Set(rootPids.flatMap(processTree))];
+  const readCpuMs = (): number =>
+    sumOver(listPids(), readOwnCpuMs) + sumOver([process.pid, ...rootPids], readEndedCpuMs);
   const samples: Omit<Cost, 'memoryBytes'>[] = [];
   if (runs > 1) await work();
   while (samples.length < runs) {
@@ -41,7 +54,7 @@ export async function measure(
   return {
     cpuMs: spread(samples.map(({ cpuMs }) => cpuMs)).p50,
     wallMs: spread(samples.map(({ wallMs }) => wallMs)).p50,
-    memoryBytes: pids.reduce((sum, pid) => sum + memoryOf(pid).pssBytes, 0),
+    memoryBytes: sumOver(listPids(), (pid) => memoryOf(pid).pssBytes),
     remark: samples.at(-1)?.remark,
   };
 }

@@ -21,6 +21,8 @@ const START_MS_MAX = 120_000;
 export class WholeCluster {
   readonly services: Service[] = [];
   gatewayUrl = '';
+  producerUrl = '';
+  consumerUrl = '';
   private readonly data = scratchFolder('whole');
 
   private constructor(
@@ -47,8 +49,8 @@ export class WholeCluster {
     const cluster = new WholeCluster(group, { ...shared, MUSTER_DATABASE_URL: databaseUrl }, nodeArgs);
     try {
       cluster.gatewayUrl = await cluster.add('gateway');
-      await cluster.add('consumer');
-      await cluster.add('producer');
+      cluster.consumerUrl = await cluster.add('consumer');
+      cluster.producerUrl = await cluster.add('producer');
       await until(
         'a record to be taken',
         START_MS_MAX,
