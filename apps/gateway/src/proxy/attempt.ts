@@ -20,6 +20,7 @@ import { memberPath, rewritePaths } from './member-paths.js';
 import type { Connection, Lease } from './member-pool.js';
 import type { RequestContext } from './request-context.js';
 import { hasBody, RequestBody } from './request-body.js';
+import { noteForwarded } from './spent-buffers.js';
 import { endSpan, startSpan, tracedHeaders } from './trace-attempt.js';
 import { KEEP_ALIVE_MS } from './tunnels.js';
 
@@ -227,6 +228,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
       return;
     }
     this.pauseTimer?.refresh();
+    noteForwarded(chunk);
     if (this.input.context.response.write(chunk)) return;
     controller.pause();
     // Listen only when needed: most responses fit in the buffer.

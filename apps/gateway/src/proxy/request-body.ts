@@ -6,6 +6,7 @@
  */
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
+import { noteForwarded } from './spent-buffers.js';
 
 /** False if the headers announce no body. */
 export function hasBody(request: IncomingMessage): boolean {
@@ -71,6 +72,7 @@ export class RequestBody extends Readable {
 
   private readonly onData = (chunk: Buffer): void => {
     this.silence?.refresh();
+    noteForwarded(chunk);
     this.bytes += chunk.length;
     if (this.bytes > this.use.bytesMax) {
       this.use.isTooLarge = true;

@@ -10,6 +10,7 @@ import type { MemberStatusView } from '@muster/contracts';
 import { whileAllowed } from '@muster/service-host';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { Occupancy } from './occupancy.js';
+import { noteForwarded } from './spent-buffers.js';
 import { closeFrame } from './web-socket-close.js';
 
 export interface TunnelLimits {
@@ -112,7 +113,7 @@ export class Tunnels {
         this.ended.inc({ why });
         if (this.open.size === 0) this.onEmpty();
       });
-      socket.pipe(other);
+      socket.on('data', noteForwarded).pipe(other);
     }
     // Every byte passes both sockets: one timer is enough.
     client.setTimeout(this.limits.upgradeIdleMs, () => this.open.get(tunnel)?.('idle'));
