@@ -33,6 +33,7 @@ import {
 import type { Registry } from 'prom-client';
 import type { PageQuery, ProblemInputs } from '../recording/problem-inputs.js';
 import { AliveCalls } from './alive-calls.js';
+import { EvaluationPace } from './evaluation-pace.js';
 import { Notifier } from './notifier.js';
 import { type AskProblems, PeerTrouble } from './peer-trouble.js';
 import { ProblemTracker } from './problem-tracker.js';
@@ -84,6 +85,7 @@ export class ProblemWatch {
   private readonly peerTrouble: PeerTrouble;
   private readonly aloneState = new StepState();
   private timer: { cancel(): void } | null = null;
+  private readonly pace = new EvaluationPace();
   private readonly errors = new LogThrottle();
 
   /** Must not end the process: every next leader would hit the same error, and membership would stop. */
@@ -203,7 +205,7 @@ export class ProblemWatch {
   }
 
   private async tick(): Promise<void> {
-    const { clock, inputs, settings } = this.options;
+    const { clock, settings } = this.options;
     const receivers = this.notifiers.flatMap(({ logNames }) => logNames);
     const context = { nowUnixMs: clock.nowUnixMs(), closeAfterMs: settings.closeAfterMs, receivers };
     void this.peerTrouble.refresh(this.options.raft.status());
@@ -211,17 +213,25 @@ export class ProblemWatch {
     await this.alone.take((stored) => takeFindings(this.aloneState, findings, { ...context, stored }));
     if (this.leads) {
       for (const calls of this.alive) calls.tick();
-      const facts = {
-        ...factsOf(this.options, this.leadsSinceUnixMs),
-        limits: inputs.state.reports.limits.listReached(),
-      };
-      await this.agreed.take((stored) =>
-        inputs.take({ kind: 'tick', nowMs: clock.nowMs(), facts, stored, ...context }),
-      );
+      if (this.pace.takeTurn()) await this.evaluate(context);
     }
     if (this.timer === null) return;
     this.routing = null;
     for (const notifier of this.notifiers) notifier.tick(this.leads ? [this.alone, this.agreed] : [this.alone]);
+  }
+
+  private async evaluate(context: { nowUnixMs: number; closeAfterMs: number; receivers: string[] }): Promise<void> {
+    const { clock, inputs } = this.options;
+    const facts = {
+      ...factsOf(this.options, this.leadsSinceUnixMs),
+      limits: inputs.state.reports.limits.listReached(),
+    };
+    await this.agreed.take((stored) => {
+      const nowMs = clock.nowMs();
+      const edits = inputs.take({ kind: 'tick', nowMs, facts, stored, ...context });
+      this.pace.noteDuration(clock.nowMs() - nowMs);
+      return edits;
+    });
   }
 
   /** The loss of the majority, once it has lasted. A coordinator that starts gives the others time to start too. */

@@ -17,7 +17,8 @@ import { ProblemInputs } from '../recording/problem-inputs.js';
 
 const TICK_MS = 1000;
 const ANNOTATE_EVERY_MS = 5000;
-const SLICE_MS = 5;
+/** A slice lasts as long as the rest of the loop did before it, so that a busy loop does not starve a query. */
+const SLICE_MS = { least: 5, most: 50 };
 const WAITING_MAX = 16;
 
 @Injectable()
@@ -82,12 +83,14 @@ export class PerformanceViews implements OnModuleInit, OnModuleDestroy {
   }
 
   private async run(query: Generator<void, Performance>): Promise<Performance> {
-    for (let sinceMs = this.timers.nowMs(); ;) {
+    for (let untilMs = this.timers.nowMs() + SLICE_MS.least; ;) {
       const { done, value } = query.next();
       if (done) return value;
-      if (this.timers.nowMs() - sinceMs < SLICE_MS) continue;
+      const pausedAtMs = this.timers.nowMs();
+      if (pausedAtMs < untilMs) continue;
       await new Promise<void>((resolve) => this.timers.immediately(resolve));
-      sinceMs = this.timers.nowMs();
+      const nowMs = this.timers.nowMs();
+      untilMs = nowMs + Math.min(SLICE_MS.most, Math.max(SLICE_MS.least, nowMs - pausedAtMs));
     }
   }
 

@@ -25,7 +25,7 @@ import {
 } from './processes/received.js';
 import { readExitTags } from './releases/starts.js';
 import { addPodToLastWords, formatEnding, inferLastWords } from './processes/last-words.js';
-import type { Process, ProcessStatus, ReportsView } from './view.js';
+import type { Process, ProcessStatus, Report, ReportsView } from './view.js';
 
 export interface PodReport extends Process {
   readonly facts: PodFacts;
@@ -164,13 +164,20 @@ export class Reports {
     return ends;
   }
 
+  /** A view serves one moment: it builds the report of a member once, since every rule asks for it. */
   view(nowMs: number): ReportsView {
+    const built = new Map<string, Process & { readonly report: Report | undefined }>();
     const { receivedByNode, deploymentsByService, crashes } = this;
     crashes.expire(nowMs);
     return {
       findReport: (member) => {
+        const { nodeId, incarnation } = member;
+        const known = built.get(nodeId);
+        if (known?.incarnation === incarnation) return known.report;
         const received = this.findReceived(member);
-        return received && buildReport(received, nowMs);
+        const report = received && buildReport(received, nowMs);
+        built.set(nodeId, { nodeId, incarnation, report });
+        return report;
       },
       findEarlierLastWords: (nodeId) => {
         const received = receivedByNode.get(nodeId);

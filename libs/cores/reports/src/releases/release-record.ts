@@ -1,7 +1,7 @@
 /** This file records how each kind of work has done on one release, and compares that with another release. */
 import type { Beat, Results } from '@muster/contracts';
 import { compareShares, computeTallyShare, type Tally } from '../learning/chance.js';
-import { addFading, computeKeptShare } from '../learning/fading-sum.js';
+import { computeKeptShare } from '../learning/fading-sum.js';
 import { WINDOW_MS } from '../ledger/window.js';
 import { CLEAR_SHARE, CONFIRMS_FROM, HANDFUL, OPENING_MS, ORDINARY_SHARE, PERIOD } from '../policy/index.js';
 import { computeAgeMs } from './starts.js';
@@ -134,19 +134,28 @@ export class ReleaseRecord {
   }
 }
 
+/** This is `addFading` with the fields written out, because it runs for every route and call of every heartbeat. */
+function addCounts(sum: Counts, { count, failed, rejected }: Counts, keptShare: number): void {
+  sum.count = keptShare * sum.count + count;
+  sum.failed = keptShare * sum.failed + failed;
+  sum.rejected = keptShare * sum.rejected + rejected;
+}
+
 function addToHistory(history: History, counts: Counts, nowMs: number): void {
   const { total, recent, last, marks } = history;
   // Rare work fades by its count and not by time, so that enough of it is left to compare.
   const keptShare = Math.max(computeKeptShare(nowMs - history.lastAtMs, WINDOW_MS / 2), PERIOD.count / recent.count);
-  addFading(recent, counts, Math.min(1, keptShare));
-  addFading(last, counts, Math.min(1, HANDFUL / last.count));
-  addFading(total, counts);
+  addCounts(recent, counts, Math.min(1, keptShare));
+  addCounts(last, counts, Math.min(1, HANDFUL / last.count));
+  addCounts(total, counts, 1);
   history.lastAtMs = nowMs;
   const mark = marks.at(-1)!;
   const isStillWell = marks.length > 1 && mark.failed + mark.rejected === total.failed + total.rejected;
   const ageMs = nowMs - history.firstAtMs;
-  if (isStillWell || ageMs <= OPENING_MS) Object.assign(mark, total).ageMs = ageMs;
-  else if (marks.length === 1 || total.count >= 2 * mark.count) marks.push({ ...total, ageMs });
+  if (isStillWell || ageMs <= OPENING_MS) {
+    addCounts(mark, total, 0);
+    mark.ageMs = ageMs;
+  } else if (marks.length === 1 || total.count >= 2 * mark.count) marks.push({ ...total, ageMs });
 }
 
 /** Returns undefined unless the old release still does better, or the new one has done well for a while. */
