@@ -23,6 +23,7 @@ const INDENT = '  ';
 const MUSTER = 'muster ';
 /** Deep in a tree, text overflows rather than shrinks to a word a line. */
 const TEXT_COLUMNS_MIN = 24;
+const OTHERS_AFFECTED_MAX = 8;
 
 type Screen = Pick<Terminal, 'colours' | 'columns'>;
 
@@ -40,6 +41,8 @@ export interface ProblemSetting {
   readonly nowUnixMs: number;
   /** Builds the full command line for this cluster from arguments such as `why a`. */
   readonly command: (args: string) => string;
+  /** The reader has asked about this service, so most others that a wide incident affects are only counted. */
+  readonly service?: string;
 }
 
 /** The impact and the next step come before the details, in the order of a message. */
@@ -58,7 +61,7 @@ export function problemLines(screen: Screen, problem: Problem, setting: ProblemS
     ...indented(
       problem.lostWork ? impactSentence(problem).replace('Impact:', 'At its worst:') : impactSentence(problem),
     ),
-    ...affectedLines(screen, problem),
+    ...affectedLines(screen, problem, setting),
     ...(isOpen ? adviceLines(screen, advice, setting) : []),
     ...indented(reason && `Details: ${reason}`),
     ...symptomLines(screen, problem),
@@ -89,9 +92,21 @@ const adviceLines = (screen: Screen, advice: string, { command }: ProblemSetting
     return INDENT + INDENT + screen.colours.bold(line.startsWith(MUSTER) ? command(line.slice(MUSTER.length)) : line);
   });
 
-function affectedLines(screen: Screen, problem: Problem): string[] {
-  const lines = treeLines(screen, affectedTree(problem), INDENT);
-  return lines.length === 0 ? [] : [`${INDENT}Affected:`, ...lines];
+function affectedLines(
+  screen: Screen,
+  { key, affected = [] }: Problem,
+  { service, command }: ProblemSetting,
+): string[] {
+  if (affected.length === 0) return [];
+  const shown = affected.filter(
+    ({ name }, at) => service === undefined || at < OTHERS_AFFECTED_MAX || name === service,
+  );
+  const omittedCount = affected.length - shown.length;
+  return [
+    `${INDENT}Affected:`,
+    ...treeLines(screen, affectedTree({ key, affected: shown }), INDENT),
+    ...(omittedCount === 0 ? [] : [`${INDENT}and ${omittedCount} more, which \`${command('problems')}\` lists`]),
+  ];
 }
 
 function symptomLines(screen: Screen, problem: Problem): string[] {

@@ -22,12 +22,14 @@ import { problemLines } from '../../terminal/problem-view.js';
 export async function explainService(context: CliContext, name: string, options: ClusterOptions): Promise<boolean> {
   const { terminal } = context;
   const [urls, token] = [urlsFor(context, options), tokenFor(context, options)];
-  const found = await readStatus(urls, token).catch(() => null);
+  const [found, answer] = await Promise.all([
+    readStatus(urls, token).catch(() => null),
+    readProblems(urls, token).catch(() => null),
+  ]);
   if (found === null) return false;
   const { status, url } = found;
   const members = Object.values(status.membership).filter(({ service }) => service === name);
   const ids = members.map(({ nodeId }) => nodeId).toSorted();
-  const answer = await readProblems(urls, token).catch(() => null);
   const problems = (answer?.problems ?? []).filter(
     (one) => concerns(one, name) || one.nodeIds.some((id) => ids.includes(id)),
   );
@@ -48,7 +50,7 @@ export async function explainService(context: CliContext, name: string, options:
   const [service] = withProblems(services, problems, members);
   const wrapped = (text: string): string[] => wrap(plain(text), terminal.columns ?? Infinity);
   const command = (args: string): string => sameCluster(terminal.command, args, options);
-  const setting = { mutes: answer?.mutes ?? [], nowUnixMs: context.nowUnixMs(), command };
+  const setting = { mutes: answer?.mutes ?? [], nowUnixMs: context.nowUnixMs(), command, service: name };
   const example = service?.faultyNodeIds[0] ?? ids[0];
   terminal.print(
     ...wrapped(

@@ -11,6 +11,7 @@ import { unknownMember } from '../unknown-member.js';
 
 const ANSWER_MS_MAX = 5_000;
 const LEASES_MS_MAX = 2_000;
+const EXPLAINED = Symbol('a service was explained');
 
 export async function runWhy(
   context: CliContext,
@@ -20,7 +21,7 @@ export async function runWhy(
   const token = tokenFor(context, options);
   const path = `/cluster/members/${encodeURIComponent(options.node)}/why`;
   let answeredBy = { url: '', proof: token as Token };
-  let isMember = true;
+  let isUnknown = false;
   // Try coordinators first: they hold the evidence, and a gateway might not forward the request.
   const answer = await askFirst(
     urlsFor(context, options).toReversed(),
@@ -29,17 +30,20 @@ export async function runWhy(
       return fromLeader(`${url}${path}`, proof);
     },
     {
-      unknownMember: () => {
-        isMember = false;
-        return unknownMember(context, options.node, options);
+      async unknownMember() {
+        isUnknown = true;
+        return 'no member has that name';
       },
       token,
     },
   ).catch(async (error: unknown) => {
-    if (isMember || !(await (await import('./why-service.js')).explainService(context, options.node, options)))
-      throw error;
+    // A gateway knows the services by itself, so it explains one even while no coordinator has time to answer.
+    const mayBeService = isUnknown || (error instanceof CliError && error.exitCode === EXIT.failed);
+    if (mayBeService && (await (await import('./why-service.js')).explainService(context, options.node, options)))
+      return EXPLAINED;
+    throw isUnknown ? new CliError(EXIT.usage, await unknownMember(context, options.node, options)) : error;
   });
-  if (!isMember) return EXIT.ok;
+  if (answer === EXPLAINED) return EXIT.ok;
   if (!looksLikeWhy(answer))
     throw new CliError(
       EXIT.failed,
