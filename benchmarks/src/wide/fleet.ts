@@ -33,10 +33,11 @@ async function timeSize(size: Size, members: number): Promise<Timing[]> {
   try {
     const { gatewayUrl, group } = cluster;
     const seat = group.seats[0]!;
-    const pids = [seat.pid, cluster.gateway.pid];
+    // The coordinator's steady work has rows of its own, and would drown that of a read. Its delay shows in the wall time.
+    const pids = [cluster.gateway.pid];
     const timings: Timing[] = [];
-    const time = async (feature: string, work: () => Promise<string | void>): Promise<number> =>
-      timings.push({ feature: `fleet: ${feature}`, size, ...(await measure(pids, work)) });
+    const time = async (feature: string, work: () => Promise<string | void>, of = pids): Promise<number> =>
+      timings.push({ feature: `fleet: ${feature}`, size, ...(await measure(of, work)) });
     const watch = async (feature: string): Promise<number> => {
       const cost = await measure([seat.pid], () => sleep(1000 * WATCHED_SECONDS), { runs: 1, count: WATCHED_SECONDS });
       return timings.push({ feature: `fleet: a second of the coordinator, ${feature}`, size, isSteady: true, ...cost });
@@ -57,7 +58,7 @@ async function timeSize(size: Size, members: number): Promise<Timing[]> {
     await watch('incident');
     for (const args of COMMANDS) await time(`muster ${args[0]}`, () => runMuster([...args, '--url', gatewayUrl]));
     for (const path of PATHS) await time(`GET ${path}`, () => get(gatewayUrl + path));
-    await time('GET /metrics', () => scrape(seat.url));
+    await time('GET /metrics', () => scrape(seat.url), [seat.pid]);
     const pages = Object.entries(PAGES).map(
       ([name, path]) =>
         [

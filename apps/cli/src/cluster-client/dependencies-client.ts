@@ -8,8 +8,8 @@ const ANSWER_MS_MAX = 3000;
 export async function readDependencies(
   url: string,
   token: Token,
-): Promise<Required<Pick<ClusterDependencies, 'dependencies' | 'jobServices'>>> {
+): Promise<Required<Pick<ClusterDependencies, 'dependencies' | 'jobServices' | 'uncounted'>>> {
   const answer = await getJson(`${url}/cluster/dependencies`, ANSWER_MS_MAX, { token }).catch(() => null);
-  const { dependencies, jobServices = [] } = Object(answer?.body) as Partial<ClusterDependencies>;
-  return { dependencies: Array.isArray(dependencies) ? dependencies : [], jobServices };
+  const { dependencies, jobServices = [], uncounted = [] } = Object(answer?.body) as Partial<ClusterDependencies>;
+  return { dependencies: Array.isArray(dependencies) ? dependencies : [], jobServices, uncounted };
 }

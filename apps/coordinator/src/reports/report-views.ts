@@ -2,7 +2,7 @@
 import { TIMERS, type Timers } from '@muster/base';
 import type { ClusterDependencies, Why } from '@muster/contracts';
 import { aliasesOf, openKeys } from '@muster/problems';
-import { dependenciesOf, reportedOf, withPodLastWords } from '@muster/report-texts';
+import { dependenciesOf, listUncountedWork, reportedOf, withPodLastWords } from '@muster/report-texts';
 import { Reports, type TargetFacts } from '@muster/reports';
 import { SERVICE_CONFIG } from '@muster/service-host';
 import { Inject, Injectable } from '@nestjs/common';
@@ -34,9 +34,11 @@ export class ReportViews {
       .filter(([name]) => !withMembers.has(name))
       .map(([name, { programs }]) => ({ name, jobs: programs.list() }))
       .filter(({ jobs }) => jobs.length > 0);
+    const uncounted = listUncountedWork(facts.members, facts.reports);
     const answer = {
       ...dependenciesOf(facts, aliasesOf(facts, this.inputs.state.carried.learned.names)),
       ...(jobServices.length > 0 && { jobServices }),
+      ...(uncounted.length > 0 && { uncounted }),
     };
     this.last = { atMs, answer };
     return answer;

@@ -44,6 +44,8 @@ export const clusterDependenciesSchema = z.object({
   services: z.array(callTargetSchema),
   /** The services that have no member, and only programs that are meant to end. Absent: none. */
   jobServices: z.array(z.object({ name: z.string(), jobs: z.array(jobStatusSchema) })).optional(),
+  /** The services with work that Muster cannot see, and so with calls that may be missing here. Absent: none. */
+  uncounted: z.array(z.object({ service: z.string(), text: z.string() })).optional(),
   /** Targets beyond the 500 that are listed. */
   omittedCount: z.int().min(0),
 });

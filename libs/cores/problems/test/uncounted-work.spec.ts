@@ -1,11 +1,11 @@
-import { describeUncountedWork } from '@muster/report-texts';
+import { listUncountedWork } from '@muster/report-texts';
 import { PipelineWorld } from '../testing/pipeline-world.js';
 import { World } from '../testing/world.js';
 
 const OUTSIDE = 'uncounted work';
 const BUG = { source: 'log', name: 'TypeError', message: 'no room', at: 'say (chat.js:9)', share: 1 };
 const describeGap = (world: World): string | undefined =>
-  describeUncountedWork([...world.members.values()], world.reports.view(world.nowUnixMs));
+  listUncountedWork([...world.members.values()], world.reports.view(world.nowUnixMs))[0]?.text;
 
 function start(errors: (typeof BUG)[] = []): PipelineWorld {
   const world = new PipelineWorld({ chat: { 'GET /rooms': { rate: 1 }, [OUTSIDE]: { rate: 1, errors } } });

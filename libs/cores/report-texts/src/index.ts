@@ -26,4 +26,4 @@ export {
   formatTargetSummary,
 } from './targets.js';
 export { dependenciesOf } from './target-view.js';
-export { describeDependencyGaps, describeServiceGaps, describeUncountedWork } from './unobserved.js';
+export { describeDependencyGaps, describeServiceGaps, describeUncountedWork, listUncountedWork } from './unobserved.js';

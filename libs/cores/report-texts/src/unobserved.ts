@@ -81,6 +81,15 @@ export function describeUncountedWork(members: readonly Member[], reports: Repor
   return `Muster cannot see ${phrases.join(', or ')}. The figures leave that work out, and it may fail unnoticed.`;
 }
 
+export const listUncountedWork = (
+  members: readonly Member[],
+  reports: ReportsView,
+): { service: string; text: string }[] =>
+  [...Map.groupBy(members, ({ service }) => service)].flatMap(([service, ofService]) => {
+    const text = describeUncountedWork(ofService, reports);
+    return text === undefined ? [] : [{ service, text }];
+  });
+
 export function describeServiceGaps(
   serviceMembers: readonly Member[],
   reports: ReportsView,

@@ -27,11 +27,10 @@ export async function diagnoseService(service: string, urls: readonly string[], 
     preloads.canAsk ? nodeProcesses() : null,
   ]);
   const members = typeof found === 'string' ? found : Object.values(found.status.membership);
-  const own = typeof members === 'string' ? [] : members.filter((member) => member.service === service);
   return [
     ...ofService({ service, members, problems: problems?.problems ?? [], processes }),
     ...(typeof members === 'string' ? [] : ofMixtures(members, service)),
-    ...(typeof found === 'string' ? [] : await findUncountedWork(found.url, token, own)),
+    ...(typeof found === 'string' ? [] : await findUncountedWork(found.url, token, service)),
   ];
 }
 

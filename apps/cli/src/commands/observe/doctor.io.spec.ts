@@ -44,7 +44,8 @@ async function cluster(facts: {
         { status: 'ready', checks: [{ name: 'database', ok: isReady, detail: 'no answer from it' }] },
       ];
     if (path === '/cluster/groups' && facts.groups !== undefined) return [200, facts.groups];
-    if (path.startsWith('/cluster/performance')) return [200, { rows: [], uncounted: facts.uncounted }];
+    if (path === '/cluster/dependencies' && facts.uncounted !== undefined)
+      return [200, { uncounted: [{ service: 'chat', text: facts.uncounted }] }];
     if (path === '/stats') return [200, { lag }];
     if (path === '/metrics') return [200, METRICS + (facts.metrics ?? '')];
     const member = {

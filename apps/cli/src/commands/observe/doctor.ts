@@ -44,7 +44,7 @@ export async function runDoctor(context: CliContext, options: ClusterOptions, se
     status.hasQuorum ? groupsOf(urls.toReversed(), token) : null,
     readProblems(urls.toReversed(), token, ANSWER_MS_MAX).catch(() => null),
     Promise.all(ownFirst.slice(0, QUERIED_MAX).map((member) => reportOf(context, member, token))),
-    findUncountedWork(url, token, living),
+    findUncountedWork(url, token),
   ]);
   const local = options.url.length === 0 ? readState(findHome(context.cwd, options.data)) : null;
   const processes = local !== null && local.urls[0] === urls[0] ? local.processes : [];
