@@ -2,14 +2,30 @@
  * Ids for log records. Records of one millisecond are read back in the order of their ids, so ids of one origin sort in
  * the order in which they were made: new ones by time and a counter, those of a file by the place in it.
  */
-import { hash } from 'node:crypto';
+import { hash, randomFillSync } from 'node:crypto';
 import { v7 } from 'uuid';
 
 const POSITION_MAX = 2 ** 48 - 1;
 const VARIANTS = '89ab';
 
-/** Greater than every one before it in this process. `v7` keeps that order only if it is called without options. */
-export const timeOrderedId = (): string => v7();
+const ID_BYTES = 16;
+/** One call for random bytes costs more than the rest of a record's intake, so they are drawn for many ids at once. */
+const pool = Buffer.alloc(256 * ID_BYTES);
+let usedBytes = pool.length;
+const last = { msecs: 0, seq: 0 };
+
+/** Greater than every one before it in this process. `v7` keeps no order by itself if it is given its random bytes. */
+export function timeOrderedId(): string {
+  if (usedBytes === pool.length) {
+    randomFillSync(pool);
+    usedBytes = 0;
+  }
+  const random = pool.subarray(usedBytes, (usedBytes += ID_BYTES));
+  const nowUnixMs = Date.now();
+  // The counter begins in the lower half of its 32 bits, from bytes that `v7` does not use.
+  if (nowUnixMs > last.msecs) [last.msecs, last.seq] = [nowUnixMs, random.readUInt32BE(0) >>> 1];
+  return v7({ msecs: last.msecs, seq: ++last.seq, random });
+}
 
 /**
  * UUID version 8. It begins with the position, so ids sort in file order. It is deterministic, so a line that is sent

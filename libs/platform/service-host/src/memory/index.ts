@@ -34,9 +34,18 @@ export const limitsOfBusyThread = (semiSpaceMib: number): ResourceLimits =>
 
 /** Call it after the imports, because V8 rejects the precompiled code of Node's own modules once this flag is set. */
 export function limitHeapGrowth(): void {
-  const launch = readLaunch();
-  const isChosenAtStart = joinOptions(launch).includes('--heap-growing-percent');
-  if (hasMuchMemory(launch) && !isChosenAtStart) setFlagsFromString(`--heap-growing-percent=${HEAP_GROWING_PERCENT}`);
+  if (hasMuchMemory(readLaunch())) setHeapGrowth(HEAP_GROWING_PERCENT);
+}
+
+/**
+ * For a service that makes much garbage within a small `--max-old-space-size`, where V8 would collect the whole heap
+ * each time it has grown a little. That limit still holds. Call it after the imports, like `limitHeapGrowth`.
+ */
+export const letHeapDouble = (): void => setHeapGrowth(100);
+
+function setHeapGrowth(percent: number): void {
+  const isChosenAtStart = joinOptions(readLaunch()).includes('--heap-growing-percent');
+  if (!isChosenAtStart) setFlagsFromString(`--heap-growing-percent=${percent}`);
 }
 
 const hasSemiSpace = (sizeMib: number): boolean =>
