@@ -13,17 +13,15 @@ export const matchesRule = ({ namePattern, valuePattern, text }: AttributeRule, 
 export const equalsAttribute = ({ name, value }: AttributeFilter, bind: Bind): string =>
   /^(?:null$|[[{])/.test(value)
     ? hasAttribute(value, `key = ${bind(name)} AND coalesce(${VALUE}, 'null') = ${bind(value)}`, bind)
-    : `(attributes::json ->> ${bind(name)}::text) = ${bind(value)}`;
+    : `CASE WHEN strpos(attributes::text, ${bind(findPlainWord(value))}) > 0
+        THEN (attributes::json ->> ${bind(name)}::text) = ${bind(value)} ELSE false END`;
 
-/** Returns a part of this text that the JSON of an attribute with it has too, in lower case. */
+/** Returns a part of this text that JSON writes without escapes. It rules most records out before they are parsed. */
 const findPlainWord = (text: string): string =>
-  text
-    .split(/[^0-9A-Za-z]/)
-    .reduce((longest, word) => (word.length > longest.length ? word : longest))
-    .toLowerCase();
+  text.split(/[^0-9A-Za-z]/).reduce((longest, word) => (word.length > longest.length ? word : longest));
 
-/** Parsing is slow, so most records are ruled out by a word of the value first. SQL may have stored any JSON. */
+/** SQL may have stored any JSON. */
 const hasAttribute = (text: string, condition: string, bind: Bind): string =>
-  `CASE WHEN lower(attributes::text COLLATE "C") LIKE ${bind(`{%${findPlainWord(text)}%`)}
+  `CASE WHEN lower(attributes::text COLLATE "C") LIKE ${bind(`{%${findPlainWord(text).toLowerCase()}%`)}
     THEN EXISTS (SELECT FROM json_each(attributes::json) WHERE json_typeof(value) NOT IN ('object', 'array') AND ${condition})
     ELSE false END`;
