@@ -33,6 +33,7 @@ test('each migration belongs to a format', async () => {
       { name: 'ColumnGrants1767000000000' },
       { name: 'LogLookups1767100000000' },
       { name: 'DatabaseId1767200000000' },
+      { name: 'BlockSummaries1767300000000' },
     ],
   ]);
   await database.stop();
