@@ -65,6 +65,8 @@ const isFarAbove = (tally: Tally, other: Tally): boolean =>
 export class ReleaseRecord {
   private readonly histories = new Map<string, History>();
   private heardAtMs = -Infinity;
+  /** The latest time in which no member of the release was heard. */
+  private gap = { fromMs: -Infinity, untilMs: -Infinity };
   /** The digests of the message patterns that it handles. It is empty if there are none, or it does not tell. */
   subscriptions = '';
 
@@ -75,8 +77,12 @@ export class ReleaseRecord {
 
   take(beat: Beat, { previousResults: previous = NO_RESULTS, increments }: News, nowMs: number): void {
     const { results = previous } = beat;
+    if (this.heardAtMs > -Infinity && nowMs - this.heardAtMs > OPENING_MS + beat.intervalMs)
+      this.gap = { fromMs: this.heardAtMs, untilMs: nowMs };
+    // Work that is first reported just after a gap may have begun at any time within it.
+    const firstAtMs = nowMs - this.gap.untilMs <= OPENING_MS ? this.gap.fromMs : nowMs - beat.intervalMs;
     const add = (name: string, count: number, failed: number, rejected: number): void => {
-      const history = count > 0 && (this.histories.get(name) ?? this.begin(name, nowMs - beat.intervalMs));
+      const history = count > 0 && (this.histories.get(name) ?? this.begin(name, firstAtMs));
       if (history) addToHistory(history, { count, failed, rejected }, nowMs);
     };
     this.subscriptions = results.subscriptions ?? this.subscriptions;
