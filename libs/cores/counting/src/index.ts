@@ -3,7 +3,7 @@ export { CountedTarget, POOL_TIMEOUT, type Waits } from './calls/counted-target.
 export { OperationTable, type Running } from './calls/operation-table.js';
 export type { Routed, RouteOf } from './calls/routed.js';
 export { isAddress, selectReports, takeOperations, TargetTable, withReportedVia } from './calls/target-table.js';
-export { type ClientAddress, CREDENTIAL_LENGTH_MAX, identifyClient, readClientAddress } from './clients/client-key.js';
+export { type ClientAddress, identifyClient, readClientAddress } from './clients/client-key.js';
 export { ClientSketch, deriveClientKey } from './clients/sketch.js';
 export { type CountedResults, Counter, type Observed } from './counter.js';
 export { JUST_BEFORE_MS } from './work/error-table.js';
@@ -15,9 +15,10 @@ export { Statuses } from './figures/statuses.js';
 export { Totals } from './figures/totals.js';
 export { copyText, memoized } from './names/memoized.js';
 export { OperationNames } from './names/operation-names.js';
-export { cachedSummaries } from './names/sql-cache.js';
+export { cachedStatements, cachedSummaries } from './names/sql-cache.js';
 export type { Dialect } from './names/sql-lexer.js';
 export { handlerOfQueue, hashOf, WorkNames } from './names/work-names.js';
+export { addPlaced, removePlaced } from './placed.js';
 export {
   classOfGrpcFault,
   classOfSqlState,

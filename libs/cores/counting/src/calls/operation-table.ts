@@ -4,6 +4,7 @@
  */
 import type { OperationFigures, TroubledOperation } from '@muster/contracts';
 import { OPERATIONS_MAX, TRAFFIC_WINDOW_MS, TROUBLED_OPERATIONS_MAX } from '../limits.js';
+import { addPlaced, type Placed, removePlaced } from '../placed.js';
 import type { RouteOf, Routed } from './routed.js';
 
 /** Further operations are counted without a name, until others have been idle for an interval and make room. */
@@ -42,12 +43,10 @@ class Operation {
 }
 
 /** A call of one operation that is under way. */
-export interface Running {
+export interface Running extends Placed {
   readonly name: string;
   readonly startedMs: number;
   readonly work: Routed | undefined;
-  /** The index of the call in the list of calls under way, or -1 if the call is not listed. */
-  place: number;
   /** True after any error, even one that says nothing against the server, such as a duplicate key. */
   hasError: boolean;
 }
@@ -60,14 +59,12 @@ export class OperationTable {
 
   begin(name: string, startedMs: number, work: Routed | undefined): Running {
     const call = { name, startedMs, work, place: -1, hasError: false };
-    if (this.running.length < RUNNING_MAX) call.place = this.running.push(call) - 1;
+    if (this.running.length < RUNNING_MAX) addPlaced(this.running, call);
     return call;
   }
 
   remove(call: Running): void {
-    const last = call.place < 0 ? undefined : this.running.pop();
-    if (last !== undefined && last !== call) this.running[(last.place = call.place)] = last;
-    call.place = -1;
+    removePlaced(this.running, call);
   }
 
   add({ name, startedMs, work, hasError }: Running, durationMs: number, hasFailed: boolean): void {

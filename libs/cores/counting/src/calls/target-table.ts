@@ -23,9 +23,13 @@ export class TargetTable<Target extends CountedTarget = CountedTarget> {
   /** These targets were the busiest of their scheme at the last review, so they never make room for a new target. */
   private busiest = new Set<Target>();
   private reviewedAtMs = -Infinity;
+  /** The target that was found last is tried first, because calls to one target often follow each other. */
+  private latest: Target | undefined;
 
   find(scheme: string, address: string): Target | undefined {
-    return this.targetsByScheme.get(scheme)?.get(address);
+    const { latest } = this;
+    if (latest?.scheme === scheme && latest.address === address) return latest;
+    return (this.latest = this.targetsByScheme.get(scheme)?.get(address));
   }
 
   /** Lists the targets of one scheme, or all targets. */
@@ -53,10 +57,11 @@ export class TargetTable<Target extends CountedTarget = CountedTarget> {
     target.usedAtMs = nowMs;
     if (!isIgnored && scheme !== 'tcp' && scheme !== DESTINATION) target.durations = this.durations.of(target.url);
     this.targetsByScheme.set(scheme, targets.set(address, target));
-    return target;
+    return (this.latest = target);
   }
 
   forget(scheme: string, address: string): void {
+    this.latest = undefined;
     this.targetsByScheme.get(scheme)?.delete(address);
   }
 

@@ -16,7 +16,7 @@ export interface ClientAddress {
 
 export interface ClientSigns {
   /** A session, a token, the id of a user, or the key of a Kafka record. */
-  readonly user?: string | undefined;
+  readonly user?: string | Uint8Array | undefined;
   /** An API key or the name of an account, which all users of an application may share. */
   readonly application?: string | undefined;
   readonly address?: ClientAddress | undefined;
@@ -34,7 +34,7 @@ export const CREDENTIAL_LENGTH_MAX = 64;
 /** Returns undefined if there is no sign at all. */
 export function identifyClient({ user, application, address }: ClientSigns): number | undefined {
   // A user's address changes within a network. A token that is used from many networks is shared, like `Bearer null`.
-  if (user) return hashCredential(user) ^ (address?.network ?? 0);
+  if (user?.length) return hashCredential(user) ^ (address?.network ?? 0);
   return application ? hashCredential(application) ^ (address?.host ?? 0) : address?.host;
 }
 
@@ -54,7 +54,8 @@ export function readClientAddress(text: string): ClientAddress | undefined {
   return hashAddress(formatPrefix(4), formatPrefix(2));
 }
 
-const hashCredential = (text: string): number => deriveClientKey(text.slice(-CREDENTIAL_LENGTH_MAX));
+const hashCredential = (credential: string | Uint8Array): number =>
+  deriveClientKey(credential, Math.max(0, credential.length - CREDENTIAL_LENGTH_MAX));
 
 const hashAddress = (host: string, network: string): ClientAddress => ({
   host: deriveClientKey(host),

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { CREDENTIAL_LENGTH_MAX, identifyClient } from './client-key.js';
 import { HurtTable } from './hurt-table.js';
 import { RecentClients } from './recent-clients.js';
 import { ClientSketch, deriveClientKey } from './sketch.js';
@@ -64,5 +65,14 @@ test('a sketch shows only the register and the leading zeros of a key, whatever 
   const keepShownBits = (key: number): number => (key & 127) | ((1 << (31 - Math.clz32(key | 127))) & ~127);
   fc.assert(
     fc.property(fc.array(fc.integer()), (keys) => void expect(show(keys.map(keepShownBits))).toEqual(show(keys))),
+  );
+});
+
+test('a key in bytes stands for the same client as its text, of which only the end counts', () => {
+  fc.assert(
+    fc.property(fc.uint8Array({ maxLength: 2 * CREDENTIAL_LENGTH_MAX, size: 'max' }), (bytes) => {
+      const end = String.fromCharCode(...bytes).slice(-CREDENTIAL_LENGTH_MAX);
+      expect(identifyClient({ user: bytes })).toBe(end === '' ? undefined : deriveClientKey(end));
+    }),
   );
 });

@@ -12,10 +12,16 @@ const DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_
 /** HyperLogLog's correction for this number of registers. */
 const ALPHA = 0.7213 / (1 + 1.079 / REGISTERS);
 
-/** Turns whatever identifies a client into its key. All processes get the same key, so that their sketches merge. */
-export function deriveClientKey(identity: string): number {
-  let hash = 0x81_1c_9d_c5;
-  for (let at = 0; at < identity.length; at++) hash = Math.imul(hash ^ identity.charCodeAt(at), 0x01_00_01_93);
+/**
+ * Turns whatever identifies a client into its key, from the index `from` on. Bytes get the key of their text in Latin-1.
+ * All processes get the same key, so that their sketches merge.
+ */
+export function deriveClientKey(identity: string | Uint8Array, from = 0): number {
+  let hash = 0x81_1c_9d_c5 | 0;
+  for (let at = from; at < identity.length; at++) {
+    const code = typeof identity === 'string' ? identity.charCodeAt(at) : (identity[at] ?? 0);
+    hash = Math.imul(hash ^ code, 0x01_00_01_93);
+  }
   // FNV-1a is followed by the last step of MurmurHash3, because addresses that differ in one digit must differ in all bits.
   hash = Math.imul(hash ^ (hash >>> 16), 0x85_eb_ca_6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2_b2_ae_35);

@@ -7,22 +7,26 @@ const LENGTH_MAX = 4096;
 /** Limits the number of cached statements, and their total length. */
 const KEPT_MAX = { count: 512, length: 262_144 };
 
-export function cachedSummaries(dialect: Dialect): (sql: string) => Readonly<SqlSummary> {
-  const summaries = new Map<string, SqlSummary>();
+export const cachedSummaries = (dialect: Dialect): ((sql: string) => Readonly<SqlSummary>) =>
+  cachedStatements(dialect, (summary) => summary);
+
+/** Caches what `derive` makes of the summary of each statement. */
+export function cachedStatements<T>(dialect: Dialect, derive: (summary: SqlSummary) => T): (sql: string) => T {
+  const statements = new Map<string, T>();
   let keptLength = 0;
   return (sql) => {
     // A statement that has its values in the text is not cached, because it rarely comes again.
-    if (sql.length > LENGTH_MAX || sql.includes("'")) return summaryOf(sql, dialect);
-    const known = summaries.get(sql);
+    if (sql.length > LENGTH_MAX || sql.includes("'")) return derive(summaryOf(sql, dialect));
+    const known = statements.get(sql);
     if (known !== undefined) return known;
-    if (summaries.size >= KEPT_MAX.count || keptLength + sql.length > KEPT_MAX.length) {
-      summaries.clear();
+    if (statements.size >= KEPT_MAX.count || keptLength + sql.length > KEPT_MAX.length) {
+      statements.clear();
       keptLength = 0;
     }
     const copy = copyText(sql);
-    const summary = summaryOf(copy, dialect);
-    summaries.set(copy, summary);
+    const statement = derive(summaryOf(copy, dialect));
+    statements.set(copy, statement);
     keptLength += copy.length;
-    return summary;
+    return statement;
   };
 }

@@ -71,7 +71,8 @@ export function linkFailure(failure: Failure, { target, failure: ofCall }: Origi
 }
 
 function findMostAwaited({ uses, startedMs }: CountedWork, nowMs: number): Use | undefined {
-  const [most] = uses.toSorted((a, b) => b.waitedMs(nowMs) - a.waitedMs(nowMs));
+  let most: Use | undefined;
+  for (const use of uses) if (most === undefined || use.waitedMs(nowMs) > most.waitedMs(nowMs)) most = use;
   return most !== undefined && most.waitedMs(nowMs) > (nowMs - startedMs) / 2 ? most : undefined;
 }
 

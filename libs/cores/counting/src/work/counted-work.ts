@@ -5,6 +5,7 @@ import { Use } from './use.js';
 
 /** Calls of one piece of work to further targets are counted for their target, but not for the work. */
 const TARGETS_MAX = 16;
+const NO_USES: readonly Use[] = [];
 
 export class CountedWork {
   isOver = false;
@@ -22,7 +23,7 @@ export class CountedWork {
   /** For how long the event loop has run the code of this work, and for how long it was busy with any code. */
   selfMs = 0;
   busyMs = 0;
-  uses: Use[] = [];
+  uses = NO_USES;
   /** The first errors that the work has met. */
   errors: MetError[] | undefined;
   /** True if the work has met an error or has failed. It stays true after the end, when an exception filter may send. */
@@ -46,6 +47,16 @@ export class CountedWork {
   use(target: CountedTarget): Use | undefined {
     target.isUsedByWork = true;
     for (const use of this.uses) if (use.target === target) return use;
-    return this.uses.length < TARGETS_MAX ? this.uses[this.uses.push(new Use(target)) - 1] : undefined;
+    if (this.uses.length >= TARGETS_MAX) return undefined;
+    const use = new Use(target);
+    this.uses = this.uses === NO_USES ? [use] : [...this.uses, use];
+    return use;
+  }
+
+  /** Marks the work as over, and lets go of its calls and errors. */
+  end(): void {
+    this.isOver = true;
+    this.uses = NO_USES;
+    this.errors = undefined;
   }
 }

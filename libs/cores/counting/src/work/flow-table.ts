@@ -50,13 +50,15 @@ export class FlowTable {
   addWork(name: string, work: CountedWork, hasEndedWell: boolean): void {
     if (!this.sight.usesKafka()) return;
     const hasError = isRecordWithError(work);
-    for (const [topic, records] of work.sent ?? []) this.addOutput(name, topic, records, hasError);
+    if (work.sent !== undefined)
+      for (const [topic, records] of work.sent) this.addOutput(name, topic, records, hasError);
     work.sent = undefined;
     if (!hasEndedWell && work.topic === undefined) return;
     let input = this.inputs.get(name);
     if (input === undefined && this.inputs.size >= COUNTED_MAX) return;
     if (input === undefined) this.inputs.set(name, (input = { n: 0, failed: 0, withError: 0, topic: work.topic }));
-    input[hasEndedWell ? 'n' : 'failed'] += work.records;
+    if (hasEndedWell) input.n += work.records;
+    else input.failed += work.records;
     if (hasError) input.withError += work.records;
   }
 

@@ -5,7 +5,7 @@
 import type { ConsumerJudge, PartitionWork } from '@muster/consumption';
 import type { TopicPartition } from '@muster/contracts';
 import { memoized } from '@muster/counting';
-import { Tasks } from '../observe/tasks.js';
+import { type Task, Tasks } from '../observe/tasks.js';
 import { type Attempt, during } from './masked-errors.js';
 import { errorText } from './error-text.js';
 
@@ -51,14 +51,15 @@ const watchMessages =
     const offset = Number(payload.message.offset);
     work.started(offset, 1);
     const attempt: Attempt | null = work.failure === null ? null : {};
+    const task = beginTask(payload.topic, 1, payload.message.key);
     try {
-      await runAsTask(payload.topic, { records: 1, key: payload.message.key }, () =>
-        attempt === null ? handler(payload) : during(attempt, () => handler(payload)),
-      );
+      await runIn(task, () => (attempt === null ? handler(payload) : during(attempt, () => handler(payload))));
     } catch (error) {
+      failTask(task, error);
       noteHandlerError(work, attempt?.error ?? error);
       throw error;
     }
+    task?.succeeded();
     work.finished(offset);
   };
 
@@ -74,12 +75,15 @@ const watchBatches =
     const first = Number(batch.messages[0]?.offset);
     work.noteEnd(Number(batch.highWatermark));
     work.started(first, batch.messages.length);
+    const task = beginTask(batch.topic, batch.messages.length);
     try {
-      await runAsTask(batch.topic, { records: batch.messages.length }, () => handler({ ...payload, resolveOffset }));
+      await runIn(task, () => handler({ ...payload, resolveOffset }));
     } catch (error) {
+      failTask(task, error);
       noteHandlerError(work, error);
       throw error;
     }
+    task?.succeeded();
     if (isResolvedOnReturn) work.finished(Number(batch.lastOffset()));
     else if (work.offset > first || !payload.isRunning()) work.released();
     // A stale batch is not a failure, because after a seek the consumer may continue at another offset.
@@ -97,21 +101,18 @@ export const placesIn = (
 export const ruleOfTopic = memoized((topic) => ({ name: `handler of topic ${topic}`, topic, isWatched: true }));
 
 /** A batch has no key, because it has no single client. */
-async function runAsTask(
-  topic: string,
-  { records, key }: Readonly<{ records: number; key?: unknown }>,
-  handler: () => unknown,
-): Promise<void> {
+function beginTask(topic: string, records: number, key?: unknown): Task | undefined {
   const task = Tasks.current?.begin(ruleOfTopic(topic), key);
   if (task !== undefined) task.work.records = records;
-  try {
-    await (task === undefined ? handler() : task.run(handler));
-  } catch (error) {
-    if (isKafkaError(error)) task?.drop();
-    else task?.failed(error);
-    throw error;
-  }
-  task?.succeeded();
+  return task;
+}
+
+const runIn = (task: Task | undefined, handler: () => unknown): unknown =>
+  task === undefined ? handler() : task.run(handler);
+
+function failTask(task: Task | undefined, error: unknown): void {
+  if (isKafkaError(error)) task?.drop();
+  else task?.failed(error);
 }
 
 function isKafkaError(error: unknown): boolean {

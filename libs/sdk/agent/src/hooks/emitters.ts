@@ -4,11 +4,13 @@
  */
 import { EventEmitter } from 'node:events';
 import { callingFolderOf } from './decorated.js';
-import { type Method, oncePerClass, wrap } from './guards.js';
+import { type Method, oncePerPrototype, wrap } from './guards.js';
 
 type Take = (prototype: object, folder: string) => void;
 
 const wanted: (readonly [method: string, take: (prototype: object) => void])[] = [];
+/** Holds the prototypes that were searched for all the methods that are wanted by now. */
+let searched = new WeakSet<object>();
 
 /** Calls `take` at the first instance of each class of the package `module` that defines `method`. */
 export function whenConstructed(module: string, method: string, take: Take): void {
@@ -20,28 +22,30 @@ export function whenConstructed(module: string, method: string, take: Take): voi
 
 /** Calls `take` at the first instance of each class that defines or inherits `method`, also inside a bundle. */
 export function whenConstructedAnywhere(method: string, take: (prototype: object) => void): void {
+  searched = new WeakSet();
   if (wanted.push([method, take]) === 1) wrap(EventEmitter, 'init', wrapInit);
 }
 
-const recogniseOnce = oncePerClass(recognise);
+const recogniseOnce = oncePerPrototype(recognise);
 
 /**
  * This wrapper must be fast, because each request creates several emitters. So it shares no code with other hooks,
- * which lets V8 specialise it, and it looks up an emitter's class only if the emitter has a wanted method.
+ * which lets V8 specialise it, and it searches each class only once.
  */
 const wrapInit = (init: Method): Method =>
   function (...args) {
     try {
-      if (hasWantedMethod(this as object)) recogniseOnce(this);
+      const prototype = Object.getPrototypeOf(this) as object;
+      if (!searched.has(prototype)) search(prototype);
     } catch {
       // A fault of the agent must never reach the application, so the error is ignored as in `safely`.
     }
     return init.apply(this, args);
   };
 
-function hasWantedMethod(emitter: object): boolean {
-  for (const { 0: method } of wanted) if (method in emitter) return true;
-  return false;
+function search(prototype: object): void {
+  searched.add(prototype);
+  if (wanted.some(([method]) => method in prototype)) recogniseOnce(prototype);
 }
 
 function recognise(prototype: object): void {

@@ -1,10 +1,17 @@
 /** Names a query after its statement, and notes when a statement begins or ends a transaction, for all SQL drivers. */
-import { cachedSummaries, type Dialect } from '@muster/counting';
+import { cachedStatements, type Dialect } from '@muster/counting';
 import type { Call } from '../observe/call.js';
 import { currentWork } from '../observe/context.js';
 import { operationNames } from '../observe/work-names.js';
 
-const summaryOf = { postgres: cachedSummaries('postgres'), mysql: cachedSummaries('mysql') };
+const namedStatementsIn = (dialect: Dialect) =>
+  cachedStatements(dialect, ({ verb, table, isInTransaction }) => ({
+    verb,
+    table,
+    isInTransaction,
+    operation: operationNames.nameOnTable(verb, table),
+  }));
+const readers = { postgres: namedStatementsIn('postgres'), mysql: namedStatementsIn('mysql') };
 const ROW_LOCK = /\b(?:for|lock in)\s+(?:no key |key )?(update|share)\b/i;
 /** Only this many characters at the end of a statement are searched for a row lock, because its clause comes last. */
 const TAIL_LENGTH = 200;
@@ -18,9 +25,8 @@ export const statementsIn =
   <T extends object>(dialect: Dialect, isConnected: (connection: T) => boolean) =>
   (call: Call | undefined, connection: T, sql: unknown): Call | undefined => {
     if (call?.target.operations === undefined || typeof sql !== 'string') return call;
-    const { verb, table, isInTransaction } = summaryOf[dialect](sql);
+    const { verb, table, isInTransaction, operation } = readers[dialect](sql);
     const { holders, usedAtMs } = call.target;
-    const operation = operationNames.nameOnTable(verb, table);
     call.named(operation);
     if (isInTransaction)
       holders.begin(connection, { work: currentWork(), sinceMs: usedAtMs }, isConnected.bind(undefined, connection));

@@ -39,8 +39,8 @@ export function causesOf(error: unknown): Fields[] {
   return all;
 }
 
-const codesOf = (error: unknown): string[] =>
-  causesOf(error).flatMap(({ code }) => (typeof code === 'string' ? code : []));
+const codesOf = (causes: readonly Fields[]): string[] =>
+  causes.map(({ code }) => code).filter((code) => typeof code === 'string');
 
 /** Returns the class of the first row whose pattern matches one of the names, which are codes, types or fixed messages. */
 export const classIn = (table: typeof CODES, ...names: string[]): FailureClass | undefined =>
@@ -48,12 +48,17 @@ export const classIn = (table: typeof CODES, ...names: string[]): FailureClass |
 
 /** Classifies an error, or returns undefined. Only the innermost error can be a bug, since `fetch` throws `TypeError`. */
 export function classOf(error: unknown): FailureClass | undefined {
-  const types = causesOf(error).map(errorClassOf);
+  const causes = causesOf(error);
+  const types = causes.map(errorClassOf);
   const isBug = BUGS.has(types.at(-1) ?? '');
-  return classIn(CODES, ...codesOf(error)) ?? classIn(TYPES, ...types) ?? (isBug ? 'bug' : undefined);
+  return classIn(CODES, ...codesOf(causes)) ?? classIn(TYPES, ...types) ?? (isBug ? 'bug' : undefined);
 }
 
 /** Builds the failure of a call. It takes the innermost code, because libraries wrap the more informative system error. */
 export function failureOf(error: unknown, known: FailureClass = classOf(error) ?? 'remote'): Failure {
-  return { class: known === 'bug' ? 'local' : known, code: codesOf(error).at(-1) ?? errorClassOf(error), error };
+  return {
+    class: known === 'bug' ? 'local' : known,
+    code: codesOf(causesOf(error)).at(-1) ?? errorClassOf(error),
+    error,
+  };
 }

@@ -130,3 +130,14 @@ test("a queue that hangs is not forgotten among a thousand customers' queues", (
   }
   expect(after(20_000)).toMatchObject([{ route: MAILS.name, isStuck: true }]);
 });
+
+test('open tasks are listed in the order of their beginning, whichever tasks have ended', () => {
+  const { tasks, after } = setUp();
+  const [first] = ['a', 'b', 'c', 'd'].map((name) => {
+    after(1000);
+    return tasks.begin({ name: `job ${name}` });
+  });
+  first?.succeeded();
+  expect(tasks.waiting(Infinity).map(({ route }) => route)).toEqual(['job b', 'job c', 'job d']);
+  expect(tasks.oldestStartMs()).toBe(2000);
+});

@@ -1,9 +1,10 @@
 /** Follows messages and jobs that are under way. No caller may be waiting for them, so only this process sees them hang. */
 import { errorClassOf } from '@muster/base';
 import {
-  CREDENTIAL_LENGTH_MAX,
+  addPlaced,
   type Failure,
   identifyClient,
+  removePlaced,
   type RouteTable,
   Statuses,
   type Totals,
@@ -56,10 +57,13 @@ export class Task implements Outcome {
   isHung = false;
   /** True if the task serves a stream, which may be idle for any time. */
   isOpenEnded = false;
+  place = -1;
 
   constructor(
     readonly rule: TaskRule,
     readonly work: Work,
+    /** A task that has begun later has a higher number. */
+    readonly serial: number,
     /** A `failure` of null ends the task without counting a result. */
     private readonly end: (task: Task, failure?: Failure | null) => void,
     private readonly refuse: (task: Task, error: unknown, status: number) => void,
@@ -107,11 +111,12 @@ export class Task implements Outcome {
 export class Tasks {
   /** The hooks begin their tasks in this instance, and do nothing while it is null. */
   static current: Tasks | null = null;
-  /** Holds the tasks that are under way, the oldest first. */
-  private readonly open = new Map<Work, Task>();
+  /** Holds the tasks that are under way, in any order. */
+  private readonly open: Task[] = [];
   private readonly losses = new Set<Loss>();
   private readonly readsClients = isEnabled('clients');
   private watchedCount = 0;
+  private begunCount = 0;
 
   /** `statuses` and `totals` hold the sums of the process. */
   constructor(
@@ -124,19 +129,20 @@ export class Tasks {
   /** `recordKey` is the key of the task's Kafka record, which stands for its client. */
   begin(given: TaskRule, recordKey?: unknown): Task {
     const outer = given.isNested ? currentWork() : undefined;
-    const ofTransport = outer && this.open.get(outer);
+    const ofTransport = outer && this.open.findLast(({ work }) => work === outer);
     const isWatched = given.isNested && (hasContext() ? ofTransport?.rule.isWatched : this.watchedCount > 0);
     ofTransport?.drop();
     // A handled message ends the transport's own streak of failures, such as that of messages without a handler.
     if (ofTransport && this.routes.isFailing(ofTransport.rule.name))
       this.routes.succeeded(ofTransport.rule.name, this.nowMs());
-    const task = new Task(isWatched ? { ...given, isWatched } : given, new Work(this.nowMs()), this.end, this.refuse);
+    const rule = isWatched ? { ...given, isWatched } : given;
+    const task = new Task(rule, new Work(this.nowMs()), this.begunCount++, this.end, this.refuse);
     task.work.name = given.name;
     // An exception filter runs in the context of the transport, and may pass the record on.
     if (ofTransport) ofTransport.work.successor = task.work;
     task.work.topic = given.topic ?? ofTransport?.rule.topic;
     if (this.readsClients) task.work.client = ofTransport?.work.client ?? identifyClient({ user: readKey(recordKey) });
-    if (this.open.size < OPEN_MAX) this.open.set(task.work, task);
+    if (this.open.length < OPEN_MAX) addPlaced(this.open, task);
     if (given.isWatched) this.watchedCount += 1;
     return task;
   }
@@ -166,7 +172,7 @@ export class Tasks {
     for (const loss of this.losses)
       if (loss.isBrokerAway?.(nowMs)) loss.sinceMs = nowMs;
       else routes.markUnsubscribed(loss.name, nowMs, loss.sinceMs, loss.failure);
-    for (const task of this.open.values()) {
+    for (const task of this.listOldestFirst()) {
       const { rule, work } = task;
       if (task.isOpenEnded || (rule.isWatched && this.isInsideWatched(task))) continue;
       const verdict = routes.judgeTask(rule.name, work, nowMs, rule.limitMs);
@@ -180,7 +186,7 @@ export class Tasks {
 
   /** Lists the open tasks that began before that time, except those that later tasks have overtaken. */
   waiting(beforeMs: number): { route: string; work: Work }[] {
-    return [...this.open.values()]
+    return this.listOldestFirst()
       .filter(({ work, isOpenEnded }) => work.startedMs < beforeMs && !isOpenEnded)
       .filter(({ rule, work }) => rule.isWatched || !this.routes.isOvertaken(rule.name, work))
       .map(({ rule, work }) => ({ route: rule.name, work }));
@@ -188,8 +194,11 @@ export class Tasks {
 
   /** Returns when the oldest open task began. Streams are ignored, and without any other task the result is Infinity. */
   oldestStartMs(): number {
-    for (const { work, isOpenEnded } of this.open.values()) if (!isOpenEnded) return work.startedMs;
-    return Infinity;
+    return this.open.reduce((ms, { work, isOpenEnded }) => (isOpenEnded ? ms : Math.min(ms, work.startedMs)), Infinity);
+  }
+
+  private listOldestFirst(): Task[] {
+    return this.open.toSorted((a, b) => a.serial - b.serial);
   }
 
   /** Without a context, a nested task may have been taken for a Kafka consumer's by mistake, so one must still be open. */
@@ -204,15 +213,12 @@ export class Tasks {
     this.end(task, undefined, status);
   };
 
-  private readonly end = (
-    { rule, work, isHung, isOpenEnded }: Task,
-    failure?: Failure | null,
-    status?: number,
-  ): void => {
+  private readonly end = (task: Task, failure?: Failure | null, status?: number): void => {
+    const { rule, work, isHung, isOpenEnded } = task;
     if (work.isOver) return;
     const nowMs = this.nowMs();
     if (isOpenEnded) work.isTimed = false;
-    this.open.delete(work);
+    removePlaced(this.open, task);
     if (rule.isWatched && !rule.isNested) this.watchedCount -= 1;
     if (rule.isInTotals && failure !== null) this.totals?.observe(failure === undefined);
     if (failure === undefined) {
@@ -224,7 +230,7 @@ export class Tasks {
 }
 
 /** A key that a deserializer has turned into an object is not read, because its getters may have effects. */
-function readKey(key: unknown): string | undefined {
-  if (Buffer.isBuffer(key)) return key.toString('latin1', Math.max(0, key.length - CREDENTIAL_LENGTH_MAX));
+function readKey(key: unknown): string | Buffer | undefined {
+  if (Buffer.isBuffer(key)) return key;
   return typeof key === 'string' || typeof key === 'number' ? String(key) : undefined;
 }

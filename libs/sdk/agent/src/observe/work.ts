@@ -40,10 +40,9 @@ export class Work extends CountedWork {
     return wasStarved(nowMs - this.startedMs, responsiveMsAt(nowMs) - this.responsiveBeforeMs);
   }
 
-  end(): void {
-    this.isOver = true;
-    this.uses = [];
-    this.callError = this.loggedError = this.errors = this.request = undefined;
+  override end(): void {
+    super.end();
+    this.callError = this.loggedError = this.request = undefined;
   }
 
   private busyMsUntil(loopBusyMs: number): number {

@@ -32,6 +32,8 @@ export class Exchange {
   seesOnlyRoots = false;
   /** It is null if the answer is none of tRPC, and undefined until the answer begins. */
   trpc: TrpcAnswer | null | undefined;
+  /** Gives the index in the list of requests that are not counted yet, or -1 once this request is counted. */
+  place = -1;
 
   constructor(
     readonly request: IncomingMessage,
@@ -39,8 +41,6 @@ export class Exchange {
     /** Keeps the URL as it arrived, because routers rewrite the URL of the request. */
     readonly url: string,
     readonly work: Work,
-    /** Gives the index in the list of requests that are not counted yet, or -1 once this request is counted. */
-    public place: number,
   ) {}
 }
 

@@ -3,11 +3,13 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Http2Stream, IncomingHttpHeaders } from 'node:http2';
 import { type Results, type RouteReport, type Waiting, WAITING_ROUTES_MAX } from '@muster/contracts';
 import {
+  addPlaced,
   classOfStatus,
   type Counter,
   type Failure,
   FAILURE_KEPT_MS,
   findAwaitedTarget,
+  removePlaced,
   type RouteTable,
   Statuses,
   type Totals,
@@ -53,7 +55,7 @@ export class Requests {
   readonly tasks: Tasks;
   readonly operations: OperationCounter;
   readonly inbound = new InboundNames();
-  /** Holds the requests under way in any order. It is an array, because that costs each request less than a `Set`. */
+  /** Holds the requests under way in any order. */
   private readonly uncounted: Exchange[] = [];
   private readonly sourceSegments = new ConstantSegments();
   private readonly readsGraphql = isEnabled('graphql');
@@ -135,7 +137,7 @@ export class Requests {
     const isHung = (exchange: Exchange): boolean =>
       isOwed(exchange) && this.routes.isHung(currentNameOf(exchange), nowMs - exchange.work.startedMs);
     for (const exchange of this.uncounted.filter(isHung)) {
-      this.remove(exchange);
+      removePlaced(this.uncounted, exchange);
       this.failed(exchange, nowMs, { class: 'timeout', code: 'hung' });
     }
     this.tasks.review(nowMs);
@@ -145,7 +147,7 @@ export class Requests {
     for (const exchange of this.uncounted.filter(
       ({ response, request }) => response.socket === null && request.destroyed && request.socket.destroyed,
     ))
-      this.remove(exchange);
+      removePlaced(this.uncounted, exchange);
     return this.totals.isCountedByHand ? [] : this.routes.report(nowMs);
   }
 
@@ -222,8 +224,8 @@ export class Requests {
     if (headers['mcp-protocol-version'] !== undefined) noteMcpServer();
     const work = new Work(nowMs, lateMsAt(nowMs));
     if (this.readsClients) work.client = safely(() => findClient(request));
-    const exchange = new Exchange(request, response, url, work, this.uncounted.length);
-    this.uncounted.push(exchanges.set(request, exchange));
+    const exchange = new Exchange(request, response, url, work);
+    addPlaced(this.uncounted, exchanges.set(request, exchange));
     allowOneMoreListener(response);
     response.on('close', () => {
       try {
@@ -243,7 +245,7 @@ export class Requests {
 
   private end(exchange: Exchange): void {
     const isCounted = exchange.place < 0;
-    if (!isCounted) this.remove(exchange);
+    removePlaced(this.uncounted, exchange);
     const { headersSent, statusCode, writableEnded } = exchange.response;
     const nowMs = this.nowMs();
     const route = (exchange.work.name = routeOf(exchange));
@@ -323,12 +325,6 @@ export class Requests {
     return isOwed(exchange) && this.routes.isAbandoned(currentNameOf(exchange), waitedMs)
       ? { class: 'timeout', code: 'abandoned' }
       : undefined;
-  }
-
-  private remove(exchange: Exchange): void {
-    const last = this.uncounted.pop();
-    if (last !== undefined && last !== exchange) this.uncounted[(last.place = exchange.place)] = last;
-    exchange.place = -1;
   }
 }
 
