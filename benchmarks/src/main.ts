@@ -201,15 +201,6 @@ program
   });
 
 addShopBenchmarks(program, count, print);
-
-program
-  .command('graphql-cost')
-  .description('CPU of an Apollo server for 500 fields: bare, and under the preload, dd-trace and Sentry')
-  .option('--rounds <n>', 'each with new processes', count, 3)
-  .option('--json', 'machine-readable')
-  .action(async (options: { rounds: number; json?: boolean }) =>
-    print(await (await import('./shop/graphql-cost.js')).graphqlCost(options), options.json),
-  );
 addPagingBenchmarks(program, count, print);
 addOverloadBenchmark(program, count, print);
 

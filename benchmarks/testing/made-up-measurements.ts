@@ -1,6 +1,7 @@
 /** Made-up reports of every part of the headline run, with the rows that its tables read. */
 import type { Measurement, Measurements, PartName } from '../src/headline/parts.js';
 import type { BenchResult } from '../src/report.js';
+import { ADDED, BARE_CPU, GRAPHQL_LOAD, IDLE, MEMORY, SHARE, START, USUAL_LOADS } from '../src/wide/agent-figures.js';
 
 const value = (about: string, metric: string, figure: number, more: Partial<BenchResult> = {}): BenchResult => ({
   case: about,
@@ -67,9 +68,13 @@ const RESULTS: Record<PartName, BenchResult[]> = {
   proxy: ['our gateway', 'http-proxy-3 2.0.1', 'HAProxy 2.6.0', 'nginx 1.22.0'].map((name, at) =>
     sample(name, 'requests per CPU second', 4321 * (at + 1)),
   ),
-  agent: ['bare again', 'preload', 'OpenTelemetry', 'dd-trace'].flatMap((name, at) => [
-    sample(name, 'more CPU for each request', 20 * at - 0.01),
-    sample(name, 'more memory', 30 * at - 0.2),
+  agent: [...USUAL_LOADS, GRAPHQL_LOAD, START, IDLE].flatMap((load, row) => [
+    sample(load, BARE_CPU, 100 * (row + 1), { peer: 'bare' }),
+    ...['bare again', 'Muster', 'Sentry', 'dd-trace'].flatMap((peer, at) => [
+      sample(load, ADDED, 10 * at * (row + 1), { peer }),
+      sample(load, SHARE, (load === 'a Kafka record' ? 40 : 20) * at + row - 0.01, { peer }),
+      value(load, MEMORY, 30 * at - 0.2, { peer }),
+    ]),
   ]),
   scale: [
     ...['busiest coordinator', 'gateway'].flatMap((name, at) => [
@@ -109,7 +114,7 @@ export const madeUp = (name: PartName, release = '9.0.0'): Measurement => ({
     'load before': name === 'scale' ? '3.46' : '0.20',
   },
   seconds: 1,
-  report: { bench: name, conditions: { OpenTelemetry: '0.1.0', 'dd-trace': '5.0.0' }, results: RESULTS[name] },
+  report: { bench: name, conditions: { Sentry: '11.0.0', 'dd-trace': '5.0.0' }, results: RESULTS[name] },
 });
 
 export const MADE_UP = Object.fromEntries(

@@ -22,11 +22,13 @@ describe('the passages of the headline run', () => {
     ['overload', '1 of 400 requests failed'],
     ['spans', '| 0.4%, 100 MiB | 10%, 101 MiB | 20%, 103 MiB; 512 spans refused |'],
     ['proxy', 'median of 9 | 4,300 | 8,600 | 13,000 | 17,000 |'],
-    ['agent', '| dd-trace 5.0.0 | 60% | 90 MiB |'],
+    ['agent', '| ten queries | 200 µs | 1% | 21% | 41% | 61% |'],
+    ['agent', '| added MiB | one query | 0 | 30 | 60 | 90 |'],
     ['scale', 'median, longest of 9 | 1.2 s, 2.4 s |'],
     ['corpus', '| 100 | 80 | 5 | 9 | 4 | 2 |'],
     ['summary', '| `kill -9` to DOWN | 0.25 s | serf 0.8.2: 7.0 s |'],
-    ['agent-cost', '20% more CPU for a small request, and 30 MiB'],
+    ['agent-cost', '43% more CPU for a Kafka record, the worst of five loads (Sentry without tracing: 83%).'],
+    ['agent-cost', 'For one query, it costs 20% (40%), and 30 MiB'],
     ['size', 'With 10,000 simulated members, the busiest coordinator takes 50% of a core and 500 MiB'],
     ['conditions', 'Release 9.0.0 (commit abcdef12), on 2 cores of Intel Xeon, with Node 24.1.0.'],
     ['conditions', 'load average was 0.2 to 3.5'],
@@ -40,7 +42,7 @@ describe('the passages of the headline run', () => {
     expect(passagesOf(all)['conditions']).toContain('commit abcdef12 and 12345678');
   });
 
-  it.each(['detection', 'leases', 'programs', 'overload'] as const)('refuses %s without its peers', (name) => {
+  it.each(['detection', 'leases', 'programs', 'overload', 'agent'] as const)('refuses %s without its peers', (name) => {
     expect(() => tableWith(name, (rows) => rows.filter(({ peer }) => peer === undefined))).toThrow(/lacks/);
   });
 

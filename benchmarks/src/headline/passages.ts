@@ -1,7 +1,8 @@
 /** The text for every marker: the table of each part, and the passages that draw on several reports. */
+import { MEMORY, readFigure, SHARE, USUAL_LOADS } from '../wide/agent-figures.js';
 import { peerName, range, rounded, rowOf, seconds, table, typical, whole } from './figures.js';
 import { type Measurement, type Measurements, PART_NAMES } from './parts.js';
-import { agentCpu, agentMemory, membersOf, proxyRate, scaleCost, TABLES } from './tables.js';
+import { agentShare, membersOf, proxyRate, scaleCost, TABLES } from './tables.js';
 
 /** Lists each different value once, because repeated parts may have run on another commit or machine. */
 const distinct = (all: Measurements, read: (measurement: Measurement) => unknown): string =>
@@ -44,9 +45,18 @@ function summary(all: Measurements): string {
   );
 }
 
-const agentCost = ({ agent: { report } }: Measurements): string =>
-  `${agentCpu(report, 'preload')} more CPU for a small request, and ${agentMemory(report, 'preload')}. ` +
-  `dd-trace costs ${agentCpu(report, 'dd-trace')}, and OpenTelemetry ${agentCpu(report, 'OpenTelemetry')}`;
+/** Quotes the load to which the agent adds the largest share, and a small request. */
+function agentCost({ agent: { report } }: Measurements): string {
+  const shareOf = (load: string): number => readFigure(report, load, SHARE, 'Muster');
+  const worst = USUAL_LOADS.reduce((a, b) => (shareOf(b) > shareOf(a) ? b : a));
+  const [small] = USUAL_LOADS;
+  return (
+    `${agentShare(report, worst, 'Muster')} more CPU for ${worst}, the worst of five loads ` +
+    `(Sentry without tracing: ${agentShare(report, worst, 'Sentry')}). ` +
+    `For ${small}, it costs ${agentShare(report, small, 'Muster')} (${agentShare(report, small, 'Sentry')}), ` +
+    `and ${whole(readFigure(report, small, MEMORY, 'Muster'))} MiB`
+  );
+}
 
 function size({ scale: { report } }: Measurements): string {
   const members = whole(membersOf(rowOf(report, '', 'gateway, memory')));

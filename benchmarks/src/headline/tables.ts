@@ -1,6 +1,18 @@
 /** The Markdown that each part's report becomes in benchmarks/README.md. */
 import type { BenchReport, BenchResult } from '../report.js';
 import {
+  ADDED,
+  BARE_CPU,
+  GRAPHQL_LOAD,
+  IDLE,
+  MEMORY,
+  readFigure,
+  SHARE,
+  START,
+  USUAL_LOADS,
+  type VariantName,
+} from '../wide/agent-figures.js';
+import {
   conditionOf,
   longest,
   medianAndLongest,
@@ -129,22 +141,27 @@ function proxy(report: BenchReport): string {
   );
 }
 
-export const agentCpu = (report: BenchReport, name: string): string =>
-  percent(typical(rowOf(report, name, 'more CPU for each request')));
-export const agentMemory = (report: BenchReport, name: string): string =>
-  `${whole(typical(rowOf(report, name, 'more memory')))} MiB`;
+export const agentShare = (report: BenchReport, load: string, variant: VariantName): string =>
+  percent(readFigure(report, load, SHARE, variant));
 
 function agent(report: BenchReport): string {
-  const labels = {
-    'bare again': 'another bare process',
-    preload: "Muster's preload",
-    OpenTelemetry: `OpenTelemetry's automatic instrumentation ${conditionOf(report, 'OpenTelemetry')}`,
-    'dd-trace': `dd-trace ${conditionOf(report, 'dd-trace')}`,
-  };
-  const { n } = rowOf(report, 'preload', 'more memory');
+  const variants = ['bare again', 'Muster', 'Sentry', 'dd-trace'] as const;
+  const cells = (load: string, metric: string, format: (figure: number) => string): string[] =>
+    variants.map((variant) => format(readFigure(report, load, metric, variant)));
+  const bareMicros = (load: string): number => readFigure(report, load, BARE_CPU, 'bare');
+  const peers = ['Sentry', 'dd-trace'].map((name) => `${name} ${conditionOf(report, name)}`);
   return table(
-    [`against a bare process (n = ${n})`, 'more CPU for each request', 'more allocated memory'],
-    Object.entries(labels).map(([name, label]) => [label, agentCpu(report, name), agentMemory(report, name)]),
+    ['added CPU', 'to', 'bare again', 'Muster', ...peers],
+    [
+      ...[...USUAL_LOADS, GRAPHQL_LOAD].map((load) => [
+        load,
+        `${rounded(bareMicros(load))} µs`,
+        ...cells(load, SHARE, percent),
+      ]),
+      [START, `${rounded(bareMicros(START) / 1000)} ms`, ...cells(START, SHARE, percent)],
+      ['added ms', IDLE, ...cells(IDLE, ADDED, (micros) => rounded(Math.round(micros / 100) / 10))],
+      ['added MiB', USUAL_LOADS[0], ...cells(USUAL_LOADS[0], MEMORY, whole)],
+    ],
   );
 }
 

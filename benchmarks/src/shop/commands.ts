@@ -1,8 +1,9 @@
-/** The benchmarks on the corpus, on `examples/shop`, and on baselines. */
+/** The benchmarks on the corpus, on `examples/shop`, on the agent's cost, and on baselines. */
 import type { Command } from 'commander';
 import type { CorpusOptions } from '../corpus/corpus.js';
 import type { RowOptions } from '../corpus/row/rows.js';
 import type { BenchReport } from '../report.js';
+import { AGENT_ROUNDS } from '../wide/agent-figures.js';
 import type { IncidentOptions } from './incidents.js';
 
 interface CorpusFlags extends CorpusOptions, RowOptions {
@@ -67,12 +68,12 @@ export function addShopBenchmarks(
       print(await (await import('./incidents.js')).incidents(options), options.json),
     );
   program
-    .command('shop-cost')
-    .description('CPU and memory of a NestJS service: bare, and under the preload, OpenTelemetry and dd-trace')
-    .option('--rounds <n>', 'each with new processes', count, 5)
+    .command('agent-cost')
+    .description('CPU and memory that the preload, Sentry and dd-trace add to queries, records, errors and GraphQL')
+    .option('--rounds <n>', 'for each load', count, AGENT_ROUNDS)
     .option('--json', 'machine-readable')
     .action(async (options: { rounds: number; json?: boolean }) =>
-      print(await (await import('./cost.js')).cost(options), options.json),
+      print(await (await import('../wide/agent-cost.js')).agentCost(options), options.json),
     );
   program
     .command('baselines')

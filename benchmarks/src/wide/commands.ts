@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { machineConditions } from '../conditions.js';
 import { printLine } from '../progress.js';
+import { AGENT_ROUNDS, listAgentTimings } from './agent-figures.js';
 import { drawRows, rank, type Timing } from './ranking.js';
 
 interface WideOptions {
@@ -15,6 +16,7 @@ const PARTS: Readonly<Record<string, (options: WideOptions) => Promise<Timing[]>
   embedded: async ({ records }) => (await import('./logs.js')).timeLogs('embedded', 1000 * Math.ceil(records / 10_000)),
   postgres: async ({ records }) => (await import('./logs.js')).timeLogs('PostgreSQL', records),
   fleet: async ({ members }) => (await import('./fleet.js')).timeFleet(members),
+  agent: async () => listAgentTimings(await (await import('./agent-cost.js')).agentCost({ rounds: AGENT_ROUNDS })),
 };
 
 export function addWideBenchmark(
