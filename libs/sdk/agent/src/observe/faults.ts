@@ -8,6 +8,8 @@ export interface Refusal {
   readonly status: number;
   /** Holds the innermost error, because that error says best why the work was refused. */
   readonly error: unknown;
+  /** True for a plain `Error`, which says nothing of whether it was meant. */
+  readonly isPlain?: boolean;
 }
 
 const BAD_REQUEST = 400;

@@ -44,7 +44,7 @@ function isAccident(error: unknown, causes: readonly Fields[]): boolean {
 
 /**
  * Judges the error of a field. Most servers pass a plain `Error` on to the client, and programs use it for "not allowed",
- * so it is a refusal, whose usual share coordinators learn. It is a failure if `masksErrors` says that the server hides it.
+ * so it is a refusal until `PlainErrors` finds the field broken. It is a failure if `masksErrors` says that the server hides it.
  */
 export function judgeError(given: unknown, work: Work | undefined, masksErrors: boolean): Outcome {
   const error = unwrap(given);
@@ -55,7 +55,13 @@ export function judgeError(given: unknown, work: Work | undefined, masksErrors: 
   const isDeliberate = status !== undefined || isRefusedByDatabase(causes);
   const isMasked = masksErrors && fields.extensions === undefined;
   const isRefused = isDeliberate || !(isMasked || isFault(error, work) || isAccident(error, causes));
-  return refusal !== undefined && isRefused ? { refusal } : { failure: thrownFailure(error) };
+  if (refusal === undefined || !isRefused) return { failure: thrownFailure(error) };
+  return {
+    refusal: {
+      ...refusal,
+      isPlain: !isDeliberate && fields.extensions === undefined && fields.name !== 'GraphQLError',
+    },
+  };
 }
 
 /** Judges an error that arose before any field ran, such as that of a bad variable, whose parser may throw a `TypeError`. */

@@ -7,7 +7,9 @@ import { safely } from '../hooks/guards.js';
 import { countFailure, countSuccess } from '../observe/count-work.js';
 import type { Refusal } from '../observe/faults.js';
 import { noteThrown } from '../observe/handled-errors.js';
+import { thrownFailure } from '../observe/tasks.js';
 import type { Work } from '../observe/work.js';
+import { PlainErrors } from './plain-errors.js';
 
 /** An operation has ended well if it has neither a failure nor a refusal. */
 export interface Outcome {
@@ -39,6 +41,7 @@ export class OperationCounter {
   static current: OperationCounter | null = null;
   /** Holds the executions that have just ended, and whose request is not known. The oldest comes first. */
   private readonly unclaimed: (readonly [readonly Operation[], Work])[] = [];
+  private readonly plainErrors = new PlainErrors();
 
   constructor(
     private readonly routes: RouteTable,
@@ -54,7 +57,8 @@ export class OperationCounter {
     // The errors that the work has met belong to the operations that went wrong, or else to the first one.
     const firstOfWell = operations.every(isWell) ? operations[0] : undefined;
     for (const operation of operations) {
-      const { name, failure, refusal } = operation;
+      const { name, refusal } = operation;
+      const failure = operation.failure ?? this.judgeUnfailed(operation);
       work.errors = operation === firstOfWell || !isWell(operation) ? errors?.slice() : undefined;
       work.isTimed = isTimed;
       this.totals.observe(failure === undefined);
@@ -81,6 +85,12 @@ export class OperationCounter {
 
   claim(): readonly Operation[] | undefined {
     return this.unclaimed.shift()?.[0];
+  }
+
+  /** Returns a failure if the operation's plain error shows that it is broken. */
+  private judgeUnfailed({ name, refusal }: Operation): Failure | undefined {
+    if (refusal === undefined) this.plainErrors.noteAnswer(name);
+    return refusal?.isPlain && this.plainErrors.noteError(name) ? thrownFailure(refusal.error) : undefined;
   }
 
   private readonly countUnclaimed = (): void => {
