@@ -1,7 +1,7 @@
 /**
  * Checks imports between projects and folders, single homes, the readability of functions, and the stages of the
  * diagnosis. Also fails if the graph lacks a declared dependency, which means that the analysis is broken.
- * Run by `npm run boundaries` and by `npm test`.
+ * Run by `npm run boundaries` and by `npm run test:all`.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';

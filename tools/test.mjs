@@ -1,7 +1,7 @@
 /**
  * The test commands, once everything is built. None of them uses a cache.
  *
- *   npm test                      types, lint and the quick tests; needs only Node
+ *   npm test                      the quick checks and tests; needs only Node
  *   npm run test:all              all static checks, and every tier but `long`, against real servers
  *     --without-quick             only what `npm test` leaves
  *   npm run test:long             the drills (`*.long.spec.ts`)

@@ -7,7 +7,6 @@ const OXLINT = 'node_modules/oxlint/bin/oxlint';
 const TSC = 'node_modules/ts7/bin/tsc --singleThreaded --customConditions null';
 
 const REPOSITORY_CHECKS = {
-  boundaries: 'tools/check-boundaries.mjs',
   'all code has the form that `npm run format` gives': `${OXFMT} --check`,
   'lint of tools and examples': `${OXLINT} --deny-warnings tools examples jest.config.mjs`,
   'dashboards are what their sources say': 'tools/dashboards.mjs --check',
@@ -19,8 +18,9 @@ const REPOSITORY_CHECKS = {
   'mutants apply to the code as it is': 'tools/mutants.mjs --check',
 };
 
-/** These need `helm`, or start the services. */
+/** These parse all code, need `helm`, or start the services. */
 const SLOW_REPOSITORY_CHECKS = {
+  boundaries: 'tools/check-boundaries.mjs',
   'kubernetes/ is what its sources say': 'tools/kubernetes.mjs --check',
   'docs/api is what the services say': 'tools/api-docs.mjs --check',
   'nothing public is lost since the last release': 'tools/surface/main.mjs',
@@ -37,8 +37,8 @@ const COMMANDS = { ...ALL_PROJECTS, ...REPOSITORY_CHECKS, ...SLOW_REPOSITORY_CHE
 
 /** The titles of all checks, the longest first. */
 export const CHECKS = Object.keys(COMMANDS);
-/** Those that `npm test` runs. */
-export const QUICK_CHECKS = CHECKS.filter((title) => !(title in SLOW_REPOSITORY_CHECKS));
+/** `npm test` runs only the checks that take seconds. The build before it has checked the types of the source. */
+export const QUICK_CHECKS = Object.keys(REPOSITORY_CHECKS);
 
 /** @param {import('./run.mjs').Run} run @param {string[]} titles @returns {Promise<void>} */
 export const runChecks = (run, titles) =>

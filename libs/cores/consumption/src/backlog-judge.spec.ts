@@ -1,4 +1,8 @@
-/** Plays consumers of one group on virtual time, from their fetches to the verdict of a coordinator. @slow */
+/**
+ * Plays consumers of one group on virtual time, from their fetches to the verdict of a coordinator.
+ *
+ * @slow
+ */
 import type { ConsumerGroup } from '@muster/contracts';
 import { BacklogJudge, ConsumerJudge, POLL_INSIDE_MS } from './index.js';
 

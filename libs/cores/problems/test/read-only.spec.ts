@@ -1,4 +1,8 @@
-/** A consumer catches the errors of a database that still answers its reads, and so has nothing to send. @slow */
+/**
+ * A consumer catches the errors of a database that still answers its reads, and so has nothing to send.
+ *
+ * @slow
+ */
 import { PipelineWorld } from '../testing/pipeline-world.js';
 
 const PAY = 'handler of topic placed';

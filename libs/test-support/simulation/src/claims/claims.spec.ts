@@ -1,4 +1,8 @@
-/** Fixed seeds, most of which once broke a property. `npm run simulate -- claims` plays any number. */
+/**
+ * Fixed seeds, most of which once broke a property. `npm run simulate -- claims` plays any number.
+ *
+ * @slow
+ */
 import { simulateClaims } from './simulate-claims.js';
 
 test.each([12, 26, 44, 700_048, 700_104])(

@@ -1,4 +1,8 @@
-/** Fixed seeds. `npm run simulate -- harm` plays any number, and prints one with `--trace`. */
+/**
+ * Fixed seeds. `npm run simulate -- harm` plays any number, and prints one with `--trace`.
+ *
+ * @slow
+ */
 import { simulateHarm } from './simulate-harm.js';
 
 const SEEDS = { first: 1, count: 80, inOneTest: 20 };

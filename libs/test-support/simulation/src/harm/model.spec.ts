@@ -1,4 +1,8 @@
-/** Checks the generated systems and their heartbeats, so that a broken property points at the product. */
+/**
+ * Checks the generated systems and their heartbeats, so that a broken property points at the product.
+ *
+ * @slow
+ */
 import { type Beat, beatSchema } from '@muster/contracts';
 import { findProvenAt } from './allowances.js';
 import type { Form, Loss } from './loss.js';

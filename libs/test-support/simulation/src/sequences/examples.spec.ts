@@ -1,4 +1,8 @@
-/** Shrunk sequences that once broke a property, and what receivers should hear of them. */
+/**
+ * Shrunk sequences that once broke a property, and what receivers should hear of them.
+ *
+ * @slow
+ */
 import { playSequence, type Run } from './play.js';
 import { findViolations } from './properties.js';
 import type { Action, Scene, Step } from './sequence.js';

@@ -1,4 +1,8 @@
-/** Fixed seeds. `npm run simulate -- sequences` plays any number, and shrinks one with `--trace`. */
+/**
+ * Fixed seeds. `npm run simulate -- sequences` plays any number, and shrinks one with `--trace`.
+ *
+ * @slow
+ */
 import { simulateSequence } from './simulate-sequence.js';
 
 const SEEDS = { first: 701, count: 120, inOneTest: 20 };
