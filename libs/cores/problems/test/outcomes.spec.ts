@@ -32,6 +32,27 @@ describe('successes that vanish', () => {
     },
   );
 
+  describe('a database fails, a service refuses requests for that, and few requests follow the repair', () => {
+    const routes = (status: number, rate = 1) =>
+      Object.fromEntries(['GET /a', 'GET /b', 'GET /c', 'GET /d'].map((route) => [route, { [status]: rate }]));
+    function listOpened(statusAfterRepair: number): string[] {
+      const world = shop({ ...routes(200), [DB]: { 200: 5 } });
+      world.change('shop', { ...routes(400), [DB]: { 500: 5, failure: { class: 'auth', code: '28P01' } } });
+      world.run(45);
+      world.change('shop', { ...routes(statusAfterRepair, 0.1), [DB]: { 200: 5 } });
+      world.run(120);
+      return world.sent.filter((sent) => sent.startsWith('opened'));
+    }
+
+    test('the repair opens no problem for the refusals from before it', () => {
+      expect(listOpened(200)).toEqual(['opened dependency/db:5432']);
+    });
+
+    test('refusals that outlast the repair are a problem of the service', () => {
+      expect(listOpened(400)).toEqual(['opened dependency/db:5432', 'opened service/shop']);
+    });
+  });
+
   test.each<[string, Rates, Record<string, Rates>, string]>([
     [
       'is refused by a middleware',

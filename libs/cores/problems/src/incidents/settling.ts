@@ -167,13 +167,15 @@ const isStillThrowing = (cause: Cause): boolean =>
 
 /**
  * Returns true if the failing routes have had no new failure for a while. They may still have symptoms, because the
- * figures keep a failure for 10 s.
+ * figures keep a failure for 10 s, and a quiet route needs many good answers to show the end of its refusals.
  */
 function haveFailuresEnded(symptoms: readonly Symptom[]): boolean {
   const work = filterByKind('failed', symptoms);
   const goesOn = ({ failures, isGradual }: WorkSymptom): boolean =>
     isGradual || failures.streak > 0 || failures.lastMs < SETTLING_MS;
-  return work.length > 0 && !work.some(goesOn);
+  if (work.length > 0) return !work.some(goesOn);
+  const refusals = filterByKind('rejected', symptoms);
+  return refusals.length > 0 && refusals.every(({ loss }) => (loss.toll?.agoMs ?? 0) >= RECOVERY_MS);
 }
 
 /** Returns true if the symptom cannot be an after-effect of a failure elsewhere. */
