@@ -7,6 +7,7 @@ import { MARKET, MARKET_ON_NODE_22 } from './applications/market.js';
 import { MIXED } from './applications/mixed.js';
 import { NEST } from './applications/nest.js';
 import { NEXT } from './applications/next.js';
+import { NOCODB } from './applications/nocodb.js';
 import { PARSE } from './applications/parse.js';
 import { POSTGRAPHILE } from './applications/postgraphile.js';
 import { SAGA } from './applications/saga.js';
@@ -20,6 +21,7 @@ import { FLEET_FAULTS } from './faults/of-fleet.js';
 import { GHOST_FAULTS } from './faults/of-ghost.js';
 import { MARKET_FAULTS } from './faults/of-market.js';
 import { MIXED_FAULTS } from './faults/of-mixed.js';
+import { NOCODB_FAULTS } from './faults/of-nocodb.js';
 import { PARSE_FAULTS } from './faults/of-parse.js';
 import { POSTGRAPHILE_FAULTS } from './faults/of-postgraphile.js';
 import { PROGRAM_FAULTS } from './faults/of-programs.js';
@@ -46,6 +48,7 @@ export const APPLICATIONS = [
   PARSE,
   GHOST,
   POSTGRAPHILE,
+  NOCODB,
   NEXT,
   ...NEST,
   SAGA,
@@ -83,6 +86,7 @@ export const PAIRS: readonly Pair[] = [
   ...pairsOf(PARSE, PARSE_FAULTS),
   ...pairsOf(GHOST, GHOST_FAULTS),
   ...pairsOf(POSTGRAPHILE, POSTGRAPHILE_FAULTS),
+  ...pairsOf(NOCODB, NOCODB_FAULTS),
   ...pairsOf(SAGA, { ...SAGA_FAULTS, ...SAGA_RECORD_FAULTS }),
   ...pairsOf(FLEET, FLEET_FAULTS),
   ...pairsOf(MIXED, MIXED_FAULTS),

@@ -61,7 +61,7 @@ export const GHOST: Application = {
     await send({ path: `${ADMIN}/authentication/setup/`, body: { setup } }, {}, (url) => (origin = url));
     const login = { username: OWNER.email, password: OWNER.password };
     const answer = await send({ path: `${ADMIN}/session/`, body: login }, { origin });
-    const headers = { origin, cookie: answer.getSetCookie().join().split(';')[0]! };
+    const headers = { origin, cookie: answer.headers.getSetCookie().join().split(';')[0]! };
     for (const slug of ['maps', 'trains', 'tents', 'boots', POPULAR])
       await send(draft(slug, { slug, status: 'published', feature_image: COVER }), headers);
     // The first request of each kind loads code and compiles templates.

@@ -26,7 +26,7 @@ export const SAGA: Application = {
   only: [],
   jobsDone: "SELECT 1 FROM orders WHERE status = 'shipped'",
   jobsOverdue: "SELECT 1 FROM orders WHERE status = 'placed' AND placed_at < now() - interval '1 minute'",
-  seed: async (send) => ({ authorization: `Bearer ${(await send(LOGIN)).get('x-access-token')}` }),
+  seed: async (send) => ({ authorization: `Bearer ${(await send(LOGIN)).headers.get('x-access-token')}` }),
   requestsPerSecond: 6,
   request: (at) =>
     at % 2 === 0

@@ -38,7 +38,7 @@ export const VENDURE: Application = {
   bugs: { 'cpu-limit': 'server' },
   async seed(send) {
     const login = `mutation { login(username: "admin", password: "${ADMIN_PASSWORD}") { __typename } }`;
-    const token = (await send(admin(login, 'CurrentUser'))).get('vendure-auth-token');
+    const token = (await send(admin(login, 'CurrentUser'))).headers.get('vendure-auth-token');
     const headers = { authorization: `Bearer ${token}`, 'apollo-require-preflight': 'true' };
     const lamp = '{ languageCode: en, name: "Lamp", slug: "lamp", description: "Bright" }';
     await send(admin(`mutation { createProduct(input: { translations: [${lamp}] }) { id } }`), headers);

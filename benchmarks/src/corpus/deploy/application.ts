@@ -21,6 +21,7 @@ export interface Program {
 }
 
 export interface Request {
+  /** `$(name)` stands for that header of all requests, such as an id that `seed` has learnt. */
   readonly path: string;
   /** By default POST with a body, else GET. */
   readonly method?: string;
@@ -39,8 +40,13 @@ export interface Request {
   readonly timeoutMs?: number;
 }
 
+export interface Answer {
+  readonly headers: Headers;
+  readonly text: string;
+}
+
 /** Rejects unless the answer is good. `onTry` gets each instance that is asked. */
-export type Send = (request: Request, headers?: Env, onTry?: (url: string) => void) => Promise<Headers>;
+export type Send = (request: Request, headers?: Env, onTry?: (url: string) => void) => Promise<Answer>;
 
 export interface Application {
   readonly name: string;
@@ -94,6 +100,8 @@ export interface Application {
   /** Creates the data through the API. Resolves with the headers for all requests. */
   readonly seed?: (send: Send, providerUrl?: string) => Promise<Env>;
   readonly requestsPerSecond: number;
+  /** Customers arrive at random times, and each makes so many requests with pauses. Absent: the rate is steady. */
+  readonly visitLength?: number;
   /** The ordinary request with this number. */
   readonly request: (at: number) => Request;
   readonly badRequests: readonly Request[];

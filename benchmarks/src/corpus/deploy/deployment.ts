@@ -21,4 +21,8 @@ export interface Deployment {
   configure(program: string, env: Env): Promise<unknown>;
 }
 
+/** Replaces each `$(NAME)` by that variable, as Kubernetes does. */
+export const expandVariables = (text: string, env: Env): string =>
+  text.replaceAll(/\$\(([\w-]+)\)/g, (whole, name: string) => env[name] ?? whole);
+
 export const releaseWith = (bug: string): Env => ({ BUG: bug, MUSTER_SERVICE_VERSION: '1.1.0' });

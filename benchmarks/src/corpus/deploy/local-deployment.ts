@@ -5,7 +5,7 @@ import { scratchFolder } from '@muster/test-cluster';
 import { PgBouncer } from '@muster/test-servers';
 import { Cable, freePort, smallDisk, TestProcess } from '@muster/testing';
 import type { Application } from './application.js';
-import { type Deployment, type Env, releaseWith, type Repair } from './deployment.js';
+import { type Deployment, type Env, expandVariables, releaseWith, type Repair } from './deployment.js';
 import { ENTRY_URL, Fleet, type FleetPart } from './fleet/fleet.js';
 import { runnerIn } from './install.js';
 import { Instance, PRELOAD } from './instance.js';
@@ -112,7 +112,11 @@ export class LocalDeployment implements Deployment {
     const [command = '', ...args] = [...before, ...(program.before ?? []), node, ...program.args];
     const launch = (own: Env): TestProcess => {
       const env: Env = { ...this.env(), ...pod?.env, ...own };
-      return new TestProcess(command, withVariables(args, env), { cwd: this.options.folder, env });
+      return new TestProcess(
+        command,
+        args.map((arg) => expandVariables(arg, env)),
+        { cwd: this.options.folder, env },
+      );
     };
     const instance = new Instance(program, pod?.url ?? `http://${this.host}:${await freePort()}`, launch, pod?.nodeId);
     this.instances.push(instance);
@@ -256,8 +260,5 @@ export class LocalDeployment implements Deployment {
     };
   }
 }
-
-const withVariables = (args: readonly string[], env: Env): string[] =>
-  args.map((arg) => arg.replaceAll(/\$\((\w+)\)/g, (whole, name: string) => env[name] ?? whole));
 
 export const withPort = (url: string, port: number): string => Object.assign(new URL(url), { port }).href;

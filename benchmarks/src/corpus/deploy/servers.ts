@@ -12,7 +12,7 @@ export interface Server {
   readonly url: string;
   readonly halt: () => Promise<Repair>;
   readonly freeze: () => Repair;
-  /** Runs SQL, or a command of `rabbitmqctl`. Resolves with the number of rows. */
+  /** Runs SQL, or a command of `redis-cli` or `rabbitmqctl`. Resolves with the number of rows. */
   readonly administer?: (command: string) => Promise<number>;
 }
 

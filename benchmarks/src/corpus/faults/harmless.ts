@@ -12,7 +12,7 @@ const WATCH_SECONDS = 60;
 
 type Event = (testbed: Testbed) => Promise<unknown>;
 
-const faultOf = (event: Event): Fault => ({
+export const faultOf = (event: Event): Fault => ({
   cause: null,
   harms: [],
   inject: (testbed) => event(testbed).then(() => () => undefined),

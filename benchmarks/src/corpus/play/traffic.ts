@@ -1,9 +1,12 @@
-/** The customers of an application. They ask at a steady rate, whether or not earlier requests have been answered. */
+/** The customers of an application. They ask steadily or in visits, whether or not earlier requests have been answered. */
 import { messageOf } from '@muster/base';
+import { SeededRandom } from '@muster/simulation';
 import type { Application, Request, Send } from '../deploy/application.js';
-import type { Deployment, Env, Repair } from '../deploy/deployment.js';
+import { type Deployment, type Env, expandVariables, type Repair } from '../deploy/deployment.js';
 
 const TIMEOUT_MS = 10_000;
+/** The mean pause between two requests of a visit. */
+const PAUSE_MS = 1000;
 
 export interface Sample {
   /** `GET /orders/:id`, or the name of an operation. */
@@ -37,11 +40,11 @@ export function senderTo(deployment: Pick<Deployment, 'webUrls'>): Send {
     turns.set(method + path, turn);
     for (const url of turn % 2 === 0 ? deployment.webUrls() : deployment.webUrls().toReversed()) {
       if (!options.signal.aborted) onTry?.(url);
-      const response = await fetch(url + path, options).catch(() => null);
+      const response = await fetch(url + expandVariables(path, more ?? {}), options).catch(() => null);
       if (response === null) continue;
       const text = await response.text();
       const hasError = errorMark !== undefined && text.includes(errorMark);
-      if (mayFail || (response.ok && text.includes(answer) && !hasError)) return response.headers;
+      if (mayFail || (response.ok && text.includes(answer) && !hasError)) return { headers: response.headers, text };
       throw new Error(`${method} ${path} answered ${response.status}: ${text.slice(0, 300)}`);
     }
     throw new Error(`${method} ${path} got no answer`);
@@ -55,6 +58,7 @@ export class Traffic {
   private readonly open = new Set<{ readonly startedMs: number }>();
   private sent = 0;
   private timer: NodeJS.Timeout | undefined;
+  private readonly random = new SeededRandom(1);
 
   constructor(
     private readonly application: Application,
@@ -66,10 +70,27 @@ export class Traffic {
 
   /** Sets the rate to a multiple of the usual one. */
   scale(factor: number): void {
-    const { request, requestsPerSecond } = this.application;
+    const { request, requestsPerSecond, visitLength } = this.application;
+    const gapMs = 1000 / (factor * requestsPerSecond);
     clearInterval(this.timer);
-    if (factor > 0)
-      this.timer = setInterval(() => void this.ask(request(++this.sent)), 1000 / (factor * requestsPerSecond));
+    if (factor === 0) return;
+    if (visitLength === undefined) this.timer = setInterval(() => void this.ask(request(++this.sent)), gapMs);
+    else this.startVisits(visitLength, visitLength * gapMs);
+  }
+
+  /** A visit that has begun goes on to its end. */
+  private startVisits(length: number, meanGapMs: number): void {
+    let afterMs = 0;
+    for (let step = 0; step < length; step++, afterMs += this.drawGapMs(PAUSE_MS)) {
+      const request = this.application.request(this.sent++);
+      setTimeout(() => void this.ask(request), afterMs).unref();
+    }
+    this.timer = setTimeout(() => this.startVisits(length, meanGapMs), this.drawGapMs(meanGapMs));
+  }
+
+  /** The gaps between independent events have an exponential distribution. */
+  private drawGapMs(meanMs: number): number {
+    return -meanMs * Math.log(1 - this.random.next());
   }
 
   /** Adds customers who ask again as soon as they have an answer. */

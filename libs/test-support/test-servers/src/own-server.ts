@@ -54,7 +54,7 @@ export class OwnServer {
     return this.server.pid;
   }
 
-  /** Runs `mariadb`, `mysql` or `rabbitmqctl` as the administrator, and resolves with its output. */
+  /** Runs `mariadb`, `mysql`, `redis-cli` or `rabbitmqctl` as the administrator, and resolves with its output. */
   async client(...args: string[]): Promise<string> {
     if (this.commands.client === undefined) throw new Error(`${this.kind} has no client here`);
     return this.run([...this.commands.client, ...args]);

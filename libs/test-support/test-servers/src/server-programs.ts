@@ -112,7 +112,10 @@ export const SERVER_PROGRAMS = {
     source: 'Debian: apt-get install redis-server',
     scheme: 'redis',
     ready: 'Ready to accept connections',
-    commands: (_, port) => ({ serve: ['redis-server', '--bind', '127.0.0.1', '--port', String(port)] }),
+    commands: (_, port) => ({
+      serve: ['redis-server', '--bind', '127.0.0.1', '--port', String(port)],
+      client: ['redis-cli', '-p', String(port)],
+    }),
   },
 } satisfies Record<string, ServerProgram>;
 
