@@ -10,7 +10,6 @@ const TEST_MS = 180_000;
 const EXPORTS = repositoryFile('apps/cli/testdata/exports');
 const SENDER = repositoryFile('integration-tests/testing/send-exports.mjs');
 const FILES = readdirSync(EXPORTS).map((name) => join(EXPORTS, name));
-const SERVICES = ['billing', 'bookings', 'rates'];
 
 interface Ports {
   readonly http: number;
@@ -67,11 +66,12 @@ async function send(protocol: 'http' | 'grpc', ports: Ports, isWrapped: boolean)
 
 /** Every span as Jaeger shows it, in a fixed order. The recordings are old, so the search begins in 1970. */
 async function spansIn({ query }: Ports): Promise<string[]> {
+  const list = async <T>(path: string): Promise<T[]> =>
+    ((await (await fetch(`http://127.0.0.1:${query}/api/${path}`)).json()) as { data: T[] | null }).data ?? [];
   const spans = new Set<string>();
-  for (const service of SERVICES) {
-    const answer = await fetch(`http://127.0.0.1:${query}/api/traces?service=${service}&start=1&end=${2 ** 52}`);
-    const { data } = (await answer.json()) as { data: { spans: object[] }[] | null };
-    for (const span of (data ?? []).flatMap((trace) => trace.spans))
+  for (const service of await list<string>('services')) {
+    const traces = await list<{ spans: object[] }>(`traces?service=${service}&start=1&end=${2 ** 52}&limit=10000`);
+    for (const span of traces.flatMap((trace) => trace.spans))
       spans.add(JSON.stringify({ ...span, processID: null, warnings: null }));
   }
   return [...spans].toSorted();
