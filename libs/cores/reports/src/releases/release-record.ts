@@ -91,7 +91,7 @@ export class ReleaseRecord {
     for (const { name, isTarget, totals, untimed, failed, redirected, refused } of increments)
       if (!isTarget) add(name, totals.n + untimed, failed, redirected + refused);
     this.heardAtMs = nowMs;
-    for (const name of results.waiting?.flatMap(({ route }) => [route, ALL_ROUTES]) ?? []) {
+    for (const name of results.waiting?.flatMap(({ route, via }) => [route, via ?? route, ALL_ROUTES]) ?? []) {
       const history = this.histories.get(name);
       if (history) history.waitingAtMs = nowMs;
     }

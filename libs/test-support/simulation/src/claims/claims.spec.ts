@@ -12,7 +12,7 @@ test.each([12, 26, 44, 700_048, 700_104])(
   },
 );
 
-test.each([7, 27, 59, 810_363, 820_239, 901_647, 904_057, 904_081, 942_273])(
+test.each([7, 27, 59, 810_363, 820_239, 901_647, 904_057, 904_081, 942_273, 960_271])(
   'a leader that has lost records claims no more, with seed %i',
   (seed) => {
     expect(simulateClaims({ seed })).toMatchObject({ violations: [], counts: { forgetting: 1 } });
