@@ -26,10 +26,10 @@ const operate = ({ deployment: { options, parts, dataFolder } }: Testbed, task: 
     DATA_FOLDER: dataFolder,
   });
 
-const configuring =
-  (env: Env): Fault['inject'] =>
+export const configuring =
+  (program: string, env: Env): Fault['inject'] =>
   ({ deployment }) =>
-    rollOut(deployment, 'ghost', env).then(() => () => rollOut(deployment, 'ghost', {}));
+    rollOut(deployment, program, env).then(() => () => rollOut(deployment, program, {}));
 
 const redirects = (rules: readonly object[]) =>
   upload(`${ADMIN}/redirects/upload/`, 'redirects', new File([JSON.stringify(rules)], 'redirects.json'));
@@ -68,7 +68,7 @@ export const GHOST_FAULTS: Readonly<Record<string, Fault>> = {
   'mail-tls-mismatch': {
     cause: { parties: ['ghost'], enough: [/\b(TLS|SSL)|_SSL_|wrong version number|mail__options__secure/i] },
     harms: ['route failures'],
-    inject: configuring({ mail__options__secure: 'true' }),
+    inject: configuring('ghost', { mail__options__secure: 'true' }),
   },
   // 11005: a backup job exports all content, which is more than the heap holds.
   'export-fills-heap': {
@@ -197,6 +197,6 @@ export const GHOST_FAULTS: Readonly<Record<string, Fault>> = {
     cause: { parties: ['ghost'], enough: [/(?<!thread ?)pool|wait\w* for a (free |database )?connection/i] },
     ...SLOW,
     needs: { proxy: 'database', delayMs: 20 },
-    inject: configuring({ database__pool__min: '1', database__pool__max: '1' }),
+    inject: configuring('ghost', { database__pool__min: '1', database__pool__max: '1' }),
   },
 };

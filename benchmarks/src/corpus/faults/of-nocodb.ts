@@ -3,12 +3,12 @@
  * A harmless release comes shortly before every second failure.
  */
 import { NOCODB, orderOf, ORDERS } from '../applications/nocodb.js';
-import type { Env } from '../deploy/deployment.js';
 import { rollOut } from '../deploy/roll-out.js';
 import { PASSWORD } from '../deploy/servers.js';
 import type { Fault, Faults, Testbed } from '../play/fault.js';
 import { LOCK, NO_DETAIL, tableNamed } from '../score/enough.js';
 import { faultOf, HARMLESS_EVENTS } from './harmless.js';
+import { configuring, GHOST_FAULTS } from './of-ghost.js';
 import { bySql, SERVER_FAULTS } from './of-servers.js';
 import { PORTABLE_FAULTS } from './portable.js';
 import { dialectOf } from './sql.js';
@@ -40,11 +40,6 @@ async function setReadOnly({ deployment }: Testbed, isOn: boolean): Promise<void
   await deployment.query(`ALTER USER app SET default_transaction_read_only = ${isOn}`);
   await deployment.query(SQL.disconnect);
 }
-
-const configuring =
-  (program: string, env: Env): Fault['inject'] =>
-  ({ deployment }) =>
-    rollOut(deployment, program, env).then(() => () => rollOut(deployment, program, {}));
 
 const FAILURES: Readonly<Record<string, Fault>> = {
   'database-stopped': shared(PORTABLE_FAULTS, 'database-stopped'),
@@ -120,11 +115,7 @@ const FAILURES: Readonly<Record<string, Fault>> = {
       return () => deployment.administer('broker', 'CONFIG SET maxmemory 0');
     },
   },
-  'cache-frozen': {
-    cause: { parties: ['broker'], enough: NO_DETAIL },
-    harms: ['failures'],
-    inject: ({ deployment }) => deployment.part('broker').freeze(),
-  },
+  'cache-frozen': { ...GHOST_FAULTS['cache-frozen']!, harms: ['failures'] },
   'api-429': { ...shared(SERVER_FAULTS, 'api-429'), ...LONG },
   // 11438: the receiver of the webhook does not answer within NocoDB's 30 s.
   'api-hangs': {
@@ -142,15 +133,7 @@ const FAILURES: Readonly<Record<string, Fault>> = {
     harms: ['backlog'],
     inject: ({ deployment }) => deployment.kill('worker'),
   },
-  'bucket-key-revoked': {
-    cause: { parties: ['bucket'], enough: [/\b403\b|InvalidAccessKeyId|access key|credentials|forbidden/i] },
-    harms: ['route failures'],
-    ...LONG,
-    inject({ deployment }) {
-      deployment.part('bucket').refusal = 403;
-      return () => (deployment.part('bucket').refusal = null);
-    },
-  },
+  'bucket-key-revoked': { ...GHOST_FAULTS['bucket-key-revoked']!, ...LONG },
 };
 
 const HARMLESS: Readonly<Record<string, Fault>> = {

@@ -81,16 +81,11 @@ export class Traffic {
   /** A visit that has begun goes on to its end. */
   private startVisits(length: number, meanGapMs: number): void {
     let afterMs = 0;
-    for (let step = 0; step < length; step++, afterMs += this.drawGapMs(PAUSE_MS)) {
+    for (let step = 0; step < length; step++, afterMs += this.random.exponential(PAUSE_MS)) {
       const request = this.application.request(this.sent++);
       setTimeout(() => void this.ask(request), afterMs).unref();
     }
-    this.timer = setTimeout(() => this.startVisits(length, meanGapMs), this.drawGapMs(meanGapMs));
-  }
-
-  /** The gaps between independent events have an exponential distribution. */
-  private drawGapMs(meanMs: number): number {
-    return -meanMs * Math.log(1 - this.random.next());
+    this.timer = setTimeout(() => this.startVisits(length, meanGapMs), this.random.exponential(meanGapMs));
   }
 
   /** Adds customers who ask again as soon as they have an answer. */
