@@ -23,7 +23,7 @@ describe('the passages of the headline run', () => {
     ['spans', '| 0.4%, 100 MiB | 10%, 101 MiB | 20%, 103 MiB; 512 spans refused |'],
     ['proxy', 'median of 9 | 4,300 | 8,600 | 13,000 | 17,000 |'],
     ['agent', '| ten queries | 200 µs | 1% | 21% | 41% | 61% |'],
-    ['agent', '| added MiB | one query | 0 | 30 | 60 | 90 |'],
+    ['agent', 'Muster adds 30 MiB, Sentry 60, and dd-trace 90.'],
     ['scale', 'median, longest of 9 | 1.2 s, 2.4 s |'],
     ['corpus', '| 100 | 80 | 5 | 9 | 4 | 2 |'],
     ['summary', '| `kill -9` to DOWN | 0.25 s | serf 0.8.2: 7.0 s |'],
@@ -40,6 +40,13 @@ describe('the passages of the headline run', () => {
   it('names both commits if a part was repeated on another', () => {
     const all = { ...MADE_UP, proxy: { ...MADE_UP.proxy, commit: '12345678' } };
     expect(passagesOf(all)['conditions']).toContain('commit abcdef12 and 12345678');
+  });
+
+  it("quotes no peer's cost that is within the noise of two bare processes", () => {
+    const { report } = MADE_UP.agent;
+    const results = report.results.map((row) => (row.peer === 'Sentry' ? { ...row, value: -0.5, p50: -0.5 } : row));
+    const all = { ...MADE_UP, agent: { ...MADE_UP.agent, report: { ...report, results } } };
+    expect(passagesOf(all)['agent-cost']).toContain('(Sentry without tracing: too little to measure)');
   });
 
   it.each(['detection', 'leases', 'programs', 'overload', 'agent'] as const)('refuses %s without its peers', (name) => {

@@ -50,9 +50,13 @@ function agentCost({ agent: { report } }: Measurements): string {
   const shareOf = (load: string): number => readFigure(report, load, SHARE, 'Muster');
   const worst = USUAL_LOADS.reduce((a, b) => (shareOf(b) > shareOf(a) ? b : a));
   const [small] = USUAL_LOADS;
+  // A share within the difference of two bare processes is noise, and may even be negative.
+  const noise = Math.abs(readFigure(report, worst, SHARE, 'bare again'));
+  const ofPeer =
+    readFigure(report, worst, SHARE, 'Sentry') > noise ? agentShare(report, worst, 'Sentry') : 'too little to measure';
   return (
     `${agentShare(report, worst, 'Muster')} more CPU for ${worst}, the worst of five loads ` +
-    `(Sentry without tracing: ${agentShare(report, worst, 'Sentry')}). ` +
+    `(Sentry without tracing: ${ofPeer}). ` +
     `For ${small}, it costs ${agentShare(report, small, 'Muster')} (${agentShare(report, small, 'Sentry')}), ` +
     `and ${whole(readFigure(report, small, MEMORY, 'Muster'))} MiB`
   );

@@ -150,7 +150,7 @@ function agent(report: BenchReport): string {
     variants.map((variant) => format(readFigure(report, load, metric, variant)));
   const bareMicros = (load: string): number => readFigure(report, load, BARE_CPU, 'bare');
   const peers = ['Sentry', 'dd-trace'].map((name) => `${name} ${conditionOf(report, name)}`);
-  return table(
+  const cpu = table(
     ['added CPU', 'to', 'bare again', 'Muster', ...peers],
     [
       ...[...USUAL_LOADS, GRAPHQL_LOAD].map((load) => [
@@ -159,10 +159,11 @@ function agent(report: BenchReport): string {
         ...cells(load, SHARE, percent),
       ]),
       [START, `${rounded(bareMicros(START) / 1000)} ms`, ...cells(START, SHARE, percent)],
-      ['added ms', IDLE, ...cells(IDLE, ADDED, (micros) => rounded(Math.round(micros / 100) / 10))],
-      ['added MiB', USUAL_LOADS[0], ...cells(USUAL_LOADS[0], MEMORY, whole)],
+      [IDLE, '–', ...cells(IDLE, ADDED, (micros) => `${rounded(Math.round(micros / 100) / 10)} ms`)],
     ],
   );
+  const [, ours, sentry, ddTrace] = cells(USUAL_LOADS[0], MEMORY, whole);
+  return `${cpu}\n\nMuster adds ${ours} MiB, Sentry ${sentry}, and dd-trace ${ddTrace}.`;
 }
 
 export function scaleCost(report: BenchReport, process: string): { readonly core: string; readonly memory: string } {
