@@ -45,7 +45,7 @@ export class Work {
     // A 404 for an unknown route adds no route to the table, because scanners ask for any number of paths.
     if (status === 404 && !routes.has(name)) {
       this.unmatched += 1;
-      return routes.unmatched(work);
+      return routes.unmatched(work, nowMs);
     }
 
     work.topic = topic;

@@ -1,5 +1,6 @@
 /** Tests errors that fail no request, because they end in an error page, a refusal or a swallowed write. */
 import type { CountedError } from '@muster/contracts';
+import { UNCOUNTED_WORK } from '@muster/counting';
 import { type Preloaded, preloadFixture } from '../testing/preloaded.js';
 import { routeOf } from '../testing/work.js';
 
@@ -37,6 +38,17 @@ test("errors that lead to an error page or to a middleware's refusal are counted
     { name: 'TokenExpiredError', n: 0, refused: { n: 1, status: 401 } },
   ]);
   expect(JSON.stringify(program.coordinator.beats)).not.toContain('jane');
+});
+
+test('an error that is logged just after the answer is outside of all work only if the answer was a success', async () => {
+  const program = await start({
+    'main.mjs': `import express from 'express';
+      const answer = (status, Kind) => (_, to) => to.status(status).end(() => setImmediate(() => console.error(new Kind('late'))));
+      express().get('/refused', answer(422, RangeError)).get('/failed', answer(500, SyntaxError)).get('/good', answer(200, TypeError))
+        .use(answer(404, URIError)).listen(0, '127.0.0.1');`,
+  });
+  await ask(program, '/refused', '/failed', '/unknown', '/good');
+  expect((await errorsOf(program, UNCOUNTED_WORK))?.map(({ name }) => name)).toEqual(['TypeError']);
 });
 
 (process.platform === 'linux' ? describe : describe.skip)('on Linux', () => {

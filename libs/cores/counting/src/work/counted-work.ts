@@ -28,6 +28,8 @@ export class CountedWork {
   errors: MetError[] | undefined;
   /** True if the work has met an error or has failed. It stays true after the end, when an exception filter may send. */
   hasMetError = false;
+  /** When the work ended with a failure or a refusal. */
+  lostAtMs: number | undefined;
   /** The work that is counted instead of this one, as a handler is instead of its transport. Later sends belong to it. */
   successor: CountedWork | undefined;
   /** The URL of the database to which the work has last written. */

@@ -20,6 +20,8 @@ const OPERATIONS_MAX = 256;
 const ERRORS_OF_WORK_MAX = 6;
 /** Without a context, an error counts for the work that ends this soon after it. */
 export const JUST_BEFORE_MS = 50;
+/** Parallel branches of failed or refused work may still log errors for this long after its end. */
+const AFTER_LOSS_MS = 5000;
 /** The weight of one request, message or job in the learned share of a route's work that writes to a database. */
 const WRITE_WEIGHT = 0.1;
 
@@ -41,7 +43,15 @@ export class ErrorTable {
     this.uncounted = sight.seesLogs ? new UncountedErrors(sight.errors) : undefined;
   }
 
+  /**
+   * `work` has started the code that has met the error, and may be over. An error soon after a failure or a refusal is
+   * dropped, because that loss is counted already. Other errors after the end are outside of all work.
+   */
   addError(met: MetError, work: CountedWork | undefined, nowMs: number): void {
+    if (work?.isOver) {
+      if (nowMs - (work.lostAtMs ?? -Infinity) > AFTER_LOSS_MS) this.addError(met, undefined, nowMs);
+      return;
+    }
     if (work === undefined && this.sight.hasContext()) return this.countOutsideWork([met], nowMs);
     if (work === undefined) this.releaseUnowned(nowMs);
     else work.hasMetError = true;
@@ -64,6 +74,7 @@ export class ErrorTable {
   addWork(tally: ErrorTally, work: CountedWork, status: number, nowMs: number): void {
     const errors = this.takeErrorsOf(work, nowMs);
     if (status >= 400 && status < 500) {
+      work.lostAtMs = nowMs;
       if (errors !== undefined) this.list(tally, nowMs).addErrors(errors, Math.trunc(status), this.reader, nowMs);
       return;
     }
@@ -80,6 +91,7 @@ export class ErrorTable {
   addFailedWork(work: CountedWork, nowMs: number): void {
     this.takeErrorsOf(work, nowMs);
     work.hasMetError = true;
+    work.lostAtMs = nowMs;
   }
 
   /** True just after an error that belongs to no work. Without a context, only this shows that a send follows an error. */

@@ -145,8 +145,9 @@ export class RouteTable {
   }
 
   /** Counts the client of a request that was answered with 404 and belongs to no route. */
-  unmatched({ client }: CountedWork): void {
-    this.hurt.add('', 'refused', client);
+  unmatched(work: CountedWork, nowMs: number): void {
+    work.lostAtMs = nowMs;
+    this.hurt.add('', 'refused', work.client);
   }
 
   /** Learns from the duration of a good answer, even if the answer came so late that it was counted as hung. */

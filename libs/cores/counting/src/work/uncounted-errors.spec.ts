@@ -49,6 +49,17 @@ test('warnings, the errors of calls, errors inside work, and errors beside a fai
   expect(play(log(LOGGED), { isCallFailing: true })).toEqual(CLEAN);
 });
 
+test('a timer that a refused request has started counts like any other, once that request is long over', () => {
+  const logAfter = (afterMs: number) => (counter: Counter, nowMs: number) => {
+    const work = new CountedWork(nowMs - afterMs);
+    counter.routes.succeeded('GET /list', nowMs - afterMs, work, 422);
+    work.end();
+    counter.errors.addError(LOGGED, work, nowMs);
+  };
+  expect(play(logAfter(100))).toEqual(CLEAN);
+  expect(play(logAfter(10_000))).toEqual(play(log(LOGGED)));
+});
+
 test('a shell that does not see logs reports no clean time', () => {
   expect(play(log(LOGGED), { seesLogs: false })).toEqual([]);
 });

@@ -5,7 +5,7 @@
  */
 import { JUST_BEFORE_MS, type Failure, type Handled } from '@muster/counting';
 import { fieldsOf } from '../hooks/guards.js';
-import { currentWork, hasContext } from './context.js';
+import { currentWork, hasContext, startingWork } from './context.js';
 import { causesOf, classOf } from './failure.js';
 import { isErrorOfCall } from './faults.js';
 import { readLoggedTexts } from './logged-line.js';
@@ -27,7 +27,7 @@ const isOfStatus = (error: unknown): boolean => {
 export function noteLogged(error: unknown, isWarning: boolean): void {
   const work = currentWork();
   latest[isWarning ? 'warning' : 'log'] = { source: 'log', error, atMs: performance.now(), work };
-  hookedErrors()?.addError({ source: 'log', error, isWarning }, work, performance.now());
+  hookedErrors()?.addError({ source: 'log', error, isWarning }, startingWork(), performance.now());
   if (work === undefined) return;
   const isBetter = isWarning === work.isWarning ? !isOfStatus(error) : work.isWarning;
   if (work.loggedError === undefined || isBetter) [work.loggedError, work.isWarning] = [error, isWarning];
@@ -43,7 +43,7 @@ export function noteCallError(error: unknown, work: Work | undefined): void {
 
 /** A line without an error object is only counted, because it does not say which failure it is about. */
 export function noteLoggedLine(texts: readonly string[]): void {
-  hookedErrors()?.addError({ source: 'log', error: readLoggedTexts(texts) }, currentWork(), performance.now());
+  hookedErrors()?.addError({ source: 'log', error: readLoggedTexts(texts) }, startingWork(), performance.now());
 }
 
 /** Notes an error of a library that calls no server, such as a failed access to a file. */

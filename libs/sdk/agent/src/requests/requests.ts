@@ -285,7 +285,7 @@ export class Requests {
     if (statusCode !== 404 || this.routes.has(route)) countSuccess(this.routes, route, nowMs, work, statusCode);
     else {
       this.unmatched += 1;
-      this.routes.unmatched(work);
+      this.routes.unmatched(work, nowMs);
     }
     this.endUnroutedStreak(exchange, route, nowMs);
   }

@@ -103,7 +103,7 @@ export class Agent {
     if (answer !== NOT_FOUND || (name !== UNROUTED && (routes.has(name) || !isRequest(name))))
       return routes.succeeded(name, endMs, work, answer);
     this.unmatched += 1;
-    routes.unmatched(work);
+    routes.unmatched(work, endMs);
   }
 
   /** The totals are those of the latest `totals.takeErrorRate`. `underWay` lists the work that has not ended. */
