@@ -72,8 +72,10 @@ function ofCoordinators(raft: RaftView | null, { hasQuorum }: ClusterStatus): Fi
     return [wrong('coordinators', 'no quorum: none of them answers', 'start them, or repair the network to them')];
   if (raft === null) return unknown('coordinators', 'none answers here: name one with --url http://HOST:8081');
   const found = problems(raft).map((text) => wrong('coordinators', text, '`muster raft status`'));
-  const advice = upgradeAdvice(stateVersionsOf(raft));
-  const version = advice === null ? [] : [wrong('version', `of the agreed state: ${advice}`, null)];
+  const versions = stateVersionsOf(raft);
+  const advice = upgradeAdvice(versions);
+  const version =
+    advice === null ? [] : [wrong('version', `of the agreed state is ${versions.stateVersion}; ${advice}`, null)];
   if (found.length > 0) return [...found, ...version];
   const { counting, mayFail } = votersOf(raft);
   const text = `${counting.length} agree, ${raft.leader?.nodeId ?? 'nobody'} leads; ${mayFail === 0 ? 'none' : mayFail} may fail`;
