@@ -1,17 +1,15 @@
 /** Connects the gateway to members and coordinators. TLS connections use the current certificates. */
-import type { LookupFunction } from 'node:net';
-import type { ClientTls, TlsConnectOptions } from '@muster/net';
+import { type ClientTls, sharedLookup, type TlsConnectOptions } from '@muster/net';
 import { buildConnector } from 'undici';
 
-/** Builds the `connect` option of undici's pools and agents. `lookup` defaults to the system's resolver. */
-export function connectorFor(tls: ClientTls, timeoutMs: number, lookup?: LookupFunction): buildConnector.connector {
+/** Builds the `connect` option of undici's pools and agents. */
+export function connectorFor(tls: ClientTls, timeoutMs: number, lookup = sharedLookup): buildConnector.connector {
   let latest: TlsConnectOptions | null = null;
   let connect: buildConnector.connector | null = null;
   return (options, callback) => {
     const now = tls.connect();
     // A new connector also drops TLS sessions that used the old certificates.
-    if (connect === null || now !== latest)
-      connect = buildConnector({ timeout: timeoutMs, ...(lookup && { lookup }), ...now });
+    if (connect === null || now !== latest) connect = buildConnector({ timeout: timeoutMs, lookup, ...now });
     latest = now;
     connect(options, callback);
   };

@@ -6,6 +6,7 @@
  */
 import { connect, type Socket } from 'node:net';
 import type { MemberStatusView, Unreached } from '@muster/contracts';
+import { sharedLookup } from '@muster/net';
 import { type OnReachability, type Reachability, wayOfError } from '../proxy/reachability.js';
 
 /** Maximum number of tracked members. */
@@ -109,7 +110,11 @@ function connection(httpUrl: string, timeLimitMs: number): Promise<Reachability 
   const { hostname, port, protocol } = new URL(httpUrl);
   const { promise, resolve } = Promise.withResolvers<Reachability | null>();
   const host = hostname.replace(/^\[(.*)\]$/, '$1');
-  const socket: Socket = connect({ host, port: Number(port) || (protocol === 'https:' ? 443 : 80) });
+  const socket: Socket = connect({
+    host,
+    port: Number(port) || (protocol === 'https:' ? 443 : 80),
+    lookup: sharedLookup,
+  });
   const limit = setTimeout(() => end('timeout'), timeLimitMs);
   const end = (way: Reachability | null): void => {
     clearTimeout(limit);

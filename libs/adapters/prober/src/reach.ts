@@ -5,9 +5,9 @@
  * Link-local, unspecified and multicast addresses are therefore never probed, and loopback only by a prober whose own
  * address is loopback.
  */
-import { lookup as resolveName, type LookupAddress, type LookupOptions } from 'node:dns';
 import { BlockList, isIP, type LookupFunction } from 'node:net';
 import type { ProbeTarget } from '@muster/contracts';
+import { asLookupOption, findInBackground } from '@muster/net';
 
 const NEVER = blockList(
   [
@@ -46,23 +46,13 @@ export class Reach {
   lookupFor(url: string | null): LookupFunction {
     // A member with our host name is on our machine, whatever that name resolves to.
     const isOwn = this.ownHosts.has(hostOf(url));
-    return (hostname, options, callback) => {
-      resolveName(hostname, { ...(options as LookupOptions), all: true }, (error, addresses) => {
-        if (error !== null) return callback(error, '');
-        const allowed = addresses.filter(({ address }) => this.allowsAddress(address, isOwn));
-        const [first] = allowed;
-        if (first === undefined)
-          return callback(
-            Object.assign(new Error(`'${hostname}' resolves to ${addresses[0]?.address}, which must not be probed`), {
-              code: 'EACCES',
-            }),
-            '',
-          );
-        return options.all === true
-          ? callback(null, allowed as LookupAddress[])
-          : callback(null, first.address, first.family);
-      });
-    };
+    return asLookupOption(async (hostname, hints) => {
+      const addresses = await findInBackground(hostname, hints);
+      const allowed = addresses.filter(({ address }) => this.allowsAddress(address, isOwn));
+      if (allowed.length > 0) return allowed;
+      const error = new Error(`'${hostname}' resolves to ${addresses[0]?.address}, which must not be probed`);
+      throw Object.assign(error, { code: 'EACCES' });
+    });
   }
 
   /** A host name is checked again when it is resolved. */

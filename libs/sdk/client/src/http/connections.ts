@@ -1,6 +1,6 @@
 /** Keep-alive connections to instances. TLS is loaded on demand. */
 import { Agent, type AgentOptions } from 'node:http';
-import { type ClientTls, secureHttp, type TlsConnectOptions } from '@muster/net';
+import { type ClientTls, secureHttp, sharedLookup, type TlsConnectOptions } from '@muster/net';
 
 /** Below gunicorn's idle time of 2 s: requests can be lost if the server closes first. Milliseconds. */
 const KEEP_ALIVE_MS = 1000;
@@ -8,7 +8,12 @@ const KEEP_ALIVE_MS = 1000;
 const IDLE_PER_INSTANCE = 256;
 /** How often the certificate files are checked for a change. Milliseconds. */
 const CHECK_FILES_EVERY_MS = 10_000;
-const OPTIONS: AgentOptions = { keepAlive: true, timeout: KEEP_ALIVE_MS, maxFreeSockets: IDLE_PER_INSTANCE };
+const OPTIONS: AgentOptions = {
+  keepAlive: true,
+  timeout: KEEP_ALIVE_MS,
+  maxFreeSockets: IDLE_PER_INSTANCE,
+  lookup: sharedLookup,
+};
 
 export class Connections {
   private readonly plain = new Agent(OPTIONS);
