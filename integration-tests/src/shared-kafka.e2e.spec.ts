@@ -72,7 +72,7 @@ else {
 
       expect([await post('test-producer'), await post('live-producer')]).toEqual([false, true]);
       await untilStored('live-consumer', 1);
-      expect(await read('test-consumer', '/logs/count')).toContain('"count":0');
+      expect((await untilSays('test-consumer', '/logs/count', /"count":(\d+)/))[1]).toBe('0');
       for (const member of [/test-producer/, /test-gateway/])
         await untilSays('test-coordinator', '/cluster/status', member);
       expect(await membersOf('live-coordinator')).toEqual(LIVE);

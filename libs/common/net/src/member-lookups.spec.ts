@@ -1,11 +1,12 @@
-import { jest } from '@jest/globals';
 import { queueLookups, shareLookups } from './member-lookups.js';
+
+const { jest } = import.meta as unknown as { jest: typeof globalThis.jest };
 
 const TIMEOUT_MS = 8000;
 const at = (address: string) => [{ address, family: 4 }];
 
-beforeEach(() => jest.useFakeTimers());
-afterEach(() => jest.useRealTimers());
+beforeEach(() => void jest.useFakeTimers());
+afterEach(() => void jest.useRealTimers());
 
 /** Answers known names at once, refuses names that begin with `typo`, and leaves all others to time out. */
 function createResolver(hosts: Record<string, string>) {
