@@ -10,7 +10,7 @@ x-bounded-logs: &bounded-logs
 
 # `npm run release` writes the version here, so that an upgraded checkout builds an image of its own.
 x-service: &service
-  image: ${MUSTER_IMAGE:-muster:2.0.0}
+  image: ${MUSTER_IMAGE:-muster:2.0.1-dev}
   # `secrets` builds or pulls it for all.
   pull_policy: never
   entrypoint: [docker/start.sh]

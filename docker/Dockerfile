@@ -4,7 +4,7 @@
 #   docker run muster muster --help
 ARG NODE_IMAGE=node:24-bookworm-slim
 # `npm run release` writes it here, in every package.json and in docker-compose.yml.
-ARG VERSION=2.0.0
+ARG VERSION=2.0.1-dev
 
 FROM ${NODE_IMAGE} AS sources
 WORKDIR /app
