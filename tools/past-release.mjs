@@ -16,8 +16,8 @@ const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 // Not in `node_modules`: below a folder of that name, the compiler cannot name the types of a release's own packages.
 const releases = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'muster', 'releases');
 
-/** Release 1.5, from which a rolling upgrade works. */
-export const PREVIOUS_RELEASE = 'a5598281';
+/** Release 2.0, from which a rolling upgrade works. */
+export const PREVIOUS_RELEASE = '97d81d15';
 
 /** Resolves with the folder of the built release. Throws with what to do when the history does not hold it. */
 export async function pastRelease(commit = PREVIOUS_RELEASE) {

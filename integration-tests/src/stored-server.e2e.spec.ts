@@ -88,7 +88,7 @@ test(
   WAIT_MS,
 );
 
-test.each(['d11fb2c7', '6da033b6', '6ed1d30e', 'a5598281'])(
+test.each(['d11fb2c7', '6da033b6', '6ed1d30e', 'a5598281', '97d81d15'])(
   'the folder of commit %s opens with its problems too',
   async (commit) => {
     const later = await TestServer.plan();

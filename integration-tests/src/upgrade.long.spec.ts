@@ -138,7 +138,7 @@ describe(`from commit ${PREVIOUS_RELEASE}`, () => {
 
   const expectUpgradeRefusedFor = (nodeId: string) =>
     expect(fleet.muster('raft', 'upgrade', '--yes')).rejects.toThrow(
-      new RegExp(`'${nodeId}' .*reads .*up to version 5`),
+      new RegExp(`'${nodeId}' .*reads .*up to version 6`),
     );
 
   test(
@@ -173,8 +173,8 @@ describe(`from commit ${PREVIOUS_RELEASE}`, () => {
         seat.build = old;
         await fleet.group.start(seat);
         await until('it to end by itself', LIMIT_MS, async () => (seat.isRunning ? undefined : true));
-        expect(seat.output).toContain('the agreed state has version 6, and this release reads it up to version 5');
-        expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 6');
+        expect(seat.output).toContain('the agreed state has version 7, and this release reads it up to version 6');
+        expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 7');
       });
       await upgraded(seat);
     },

@@ -93,7 +93,7 @@ describe.each(DATABASE_KINDS)('the database of the first release on %s', (kind) 
 });
 
 test.each(
-  ['831d973a', '28d27d14', '41f285a8', 'd11fb2c7', '6da033b6', '6ed1d30e', 'a5598281'].flatMap((commit) =>
+  ['831d973a', '28d27d14', '41f285a8', 'd11fb2c7', '6da033b6', '6ed1d30e', 'a5598281', '97d81d15'].flatMap((commit) =>
     DATABASE_KINDS.map((kind) => [commit, kind] as const),
   ),
 )('the database of commit %s on %s has each row, finds it, and takes new ones', async (commit, kind) => {

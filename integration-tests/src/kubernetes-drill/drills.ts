@@ -7,7 +7,7 @@ import { oomKill, oomKillFailing, outlier } from './plain-service.js';
 
 export type Drill = (installation: Installation, image: string) => Promise<Harm | void>;
 
-export const OLD_RELEASE = 'a5598281';
+export const OLD_RELEASE = '97d81d15';
 
 export async function installExample(installation: Installation, image: string): Promise<void> {
   await installation.deploy(image, { podFacts: { namespaces: [installation.namespace.name] } });

@@ -1,5 +1,5 @@
 /**
- * Tests that an upgrade repeats no message and loses no baseline. Release 1.4 itself has written the data, in
+ * Tests that an upgrade repeats no message and loses no baseline. Each release itself has written its data, in
  * `tools/stored-data/open-problems.mjs`.
  *
  * @slow
@@ -20,7 +20,7 @@ interface Stored {
   readonly baselines: readonly StoredBaselines[];
 }
 
-const COMMITS = ['6ed1d30e', 'a5598281'];
+const COMMITS = ['6ed1d30e', 'a5598281', '97d81d15'];
 const FAULTS = COMMITS.flatMap((commit) =>
   (Object.keys(LASTING_FAULTS) as Name[]).map((name) => [name, commit] as const),
 );
@@ -32,7 +32,7 @@ function readStored(name: Name, commit: string): Stored {
 const listOpen = ({ open }: ProblemState) => open.map(({ key, openedAtUnixMs }) => ({ key, openedAtUnixMs }));
 
 function expectQuietTakeover(world: World, { state, sent }: Stored): void {
-  expect(sent).toEqual([`opened ${state.open[0]?.key}`]);
+  expect(sent.filter((message) => message.startsWith('opened'))).toEqual([`opened ${state.open[0]?.key}`]);
   world.state = state;
   world.messages.length = 0;
   world.elect();

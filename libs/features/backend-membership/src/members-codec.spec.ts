@@ -17,7 +17,7 @@ test('members that gateways kept in the first format are what they were, with al
   expect([membership.index, changes.map(({ kind }) => kind)]).toEqual([9, ['updated', 'transition', 'transition']]);
 });
 
-test.each(['28d27d14', '41f285a8', 'd11fb2c7', '6da033b6', '6ed1d30e', 'a5598281'])(
+test.each(['28d27d14', '41f285a8', 'd11fb2c7', '6da033b6', '6ed1d30e', 'a5598281', '97d81d15'])(
   'members that commit %s kept are what they were',
   (commit) => {
     const { stored, read } = expectedOf<{ stored: string; read: object }>(commit, 'sharedMembers');

@@ -19,6 +19,7 @@ export const STORED_SETS: readonly Format[] = [
   '6da033b6',
   '6ed1d30e',
   'a5598281',
+  '97d81d15',
 ];
 
 export const storedFile = (format: Format, name: string): string =>

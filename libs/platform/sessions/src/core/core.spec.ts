@@ -33,7 +33,7 @@ test('a record is read as it was written, and whatever else is there is none', (
   fc.assert(fc.property(fc.string(), (text) => decoded(text) === null));
 });
 
-test.each(['28d27d14', '41f285a8', 'd11fb2c7', '6da033b6', '6ed1d30e', 'a5598281'])(
+test.each(['28d27d14', '41f285a8', 'd11fb2c7', '6da033b6', '6ed1d30e', 'a5598281', '97d81d15'])(
   'a session that commit %s stored is what it was',
   (commit) => {
     const { stored, read } = expectedOf<{ stored: string; read: object }>(commit, 'session');
