@@ -105,4 +105,32 @@ describe('gRPC', () => {
     await answering(second, 'three,two');
     expect(await caller('muster:///shipping')()).toContain('shipping');
   }, 60_000);
+
+  test('gRPC gets a list once, however often it asks, and again after it has idled', async () => {
+    const members = versioned(['http://127.0.0.1:1', 'http://127.0.0.1:2']);
+    const watchServer = await FakeWatchServer.start(members.slice(0, 1));
+    later(() => watchServer.close());
+    let Resolver;
+    const experimental = { statusOrFromValue: null, registerResolver: (_, given) => (Resolver = given) };
+    clientOf(watchServer.url, { waitMs: 2000 }).resolveGrpc({ experimental });
+    const lengths: number[] = [];
+    const resolver = new Resolver(
+      { path: 'billing' },
+      ({ value }) => {
+        if (lengths.push(value.length) < 100) resolver.updateResolution();
+      },
+      {},
+    );
+    later(() => resolver.destroy());
+
+    resolver.updateResolution();
+    await until('the first list', () => lengths.length > 0);
+    watchServer.set(members);
+    await until('the second list', () => lengths.includes(2));
+    resolver.destroy();
+    resolver.updateResolution();
+    await until('the list after idling', () => lengths.length > 2);
+
+    expect(lengths).toEqual([1, 2, 2]);
+  });
 });

@@ -15,7 +15,9 @@ export interface ResolverParts {
   readonly calleeOf: (name: string, tags: Readonly<Record<string, string>>) => Callee;
 }
 
-type Outcome<T> = { readonly ok: true; readonly value: T };
+type Outcome<T> =
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly error: { readonly code: number; readonly details: string } };
 type Listener = (
   endpoints: Outcome<object[]>,
   attributes: object,
@@ -26,6 +28,7 @@ interface Target {
   readonly path: string;
 }
 
+const UNAVAILABLE = 14;
 /** Without it, gRPC would send all calls to the first instance. */
 const ROUND_ROBIN = { ok: true, value: { loadBalancingConfig: [{ round_robin: {} }], methodConfig: [] } } as const;
 
@@ -40,9 +43,11 @@ export function registerGrpcResolver(grpc: Grpc, parts: ResolverParts): void {
       const [name = '', query] = target.path.split('?', 2);
       const config = options['grpc.service_config'] === undefined ? ROUND_ROBIN : null;
       super(parts, parts.calleeOf(name, Object.fromEntries(new URLSearchParams(query))), (found) => {
-        // Report an empty list: given an error, gRPC would go on calling its previous instances.
-        const [instances, note] = found instanceof Error ? [[], found.message] : [found, ''];
-        listener({ ok: true, value: instances.map(endpointOf) }, {}, config, note);
+        if (!(found instanceof Error)) return listener({ ok: true, value: found.map(endpointOf) }, {}, config, '');
+        // gRPC needs both answers. After an error alone it goes on calling its previous instances, and after an empty
+        // list alone it lets new calls wait until their deadline.
+        listener({ ok: true, value: [] }, {}, config, found.message);
+        listener({ ok: false, error: { code: UNAVAILABLE, details: found.message } }, {}, config, found.message);
       });
     }
 
@@ -55,7 +60,7 @@ export function registerGrpcResolver(grpc: Grpc, parts: ResolverParts): void {
 
 class Resolver {
   private stop: (() => void) | null = null;
-  /** The addresses that gRPC has; null if it waits for an answer. */
+  /** The addresses that gRPC has; null before the first answer. */
   private lastEmitted: string | null = null;
 
   constructor(
@@ -65,15 +70,17 @@ class Resolver {
   ) {}
 
   /**
-   * gRPC calls this at the first call, after each lost connection, and after idling. It must be answered
-   * asynchronously.
+   * gRPC calls this at the first call, after idling, and whenever a connection is not ready. Only the first request is
+   * answered, and changes follow by themselves. Each answer makes gRPC connect anew and ask again without a pause, so
+   * repeating a list would never let the event loop turn.
    */
   updateResolution(): void {
-    this.lastEmitted = null;
+    if (this.stop !== null) return;
     try {
-      this.stop ??= this.parts.changes.listen(() => this.poll(false));
+      this.stop = this.parts.changes.listen(() => this.poll(false));
     } catch (error) {
-      // The client was closed.
+      // The client was closed, so no change will follow.
+      this.stop = () => {};
       return queueMicrotask(() => this.emit(error as Error));
     }
     // This waits for a first instance as long as any other call does.
@@ -81,9 +88,11 @@ class Resolver {
     this.parts.caller.pick(this.callee).then(poll, poll);
   }
 
+  /** gRPC calls this when the channel closes or idles. It forgets its addresses then. */
   destroy(): void {
     this.stop?.();
     this.stop = null;
+    this.lastEmitted = null;
   }
 
   private poll(isDue: boolean): void {
