@@ -237,6 +237,7 @@ export class Views {
       ...(record.failing === undefined ? {} : { failing: record.failing }),
       ...(record.isReplaced === undefined ? {} : { isReplaced: record.isReplaced }),
       ...(record.addressTakenBy === undefined ? {} : { addressTakenBy: record.addressTakenBy }),
+      ...(record.eventLoopBlockedMs === undefined ? {} : { eventLoopBlockedMs: record.eventLoopBlockedMs }),
       ...(record.excluded === undefined ? {} : { excluded: record.excluded }),
       ...(record.checked === undefined ? {} : { checked: record.checked }),
       changedAtUnixMs: record.changedAtUnixMs,

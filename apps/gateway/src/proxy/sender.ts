@@ -7,10 +7,10 @@ import { unmappedIp } from '@muster/base';
 import type { Brake, Logger, MemberStatusView } from '@muster/contracts';
 import {
   type Affinity,
+  type AgedMoment,
   type Chosen,
+  type Doubt,
   type Finding,
-  isLivenessInDoubt,
-  type Moment,
   type Outcome,
   type Random,
   type Tier,
@@ -18,7 +18,6 @@ import {
   PendingAttempts,
   TRANSFER_CHECK_MS,
   Transfers,
-  VIEW_CURRENT_MS,
 } from '@muster/routing';
 import type { buildConnector } from 'undici';
 import type { AttemptResult } from './attempt-types.js';
@@ -174,7 +173,7 @@ export class Sender {
         onHead,
       });
       const release = this.watch(context, running, chosen, tries);
-      const forgetTransfer = this.transfers.add(chosen, running);
+      const forgetTransfer = this.transfers.add(chosen, running, () => running.isWaiting);
       const result = await running.result;
       release();
       forgetTransfer();
@@ -209,12 +208,9 @@ export class Sender {
    * that stops watching.
    */
   private watch({ bodyUse }: RequestContext, running: Attempt, { nodeId, tier }: Chosen, tries: Tries): () => void {
-    const leave = (doubt: { readonly isFault: boolean; readonly fault: string }, worst: Tier): void => {
-      const { isWaiting, wasSent } = running;
-      const isMerelySlow =
-        doubt.isFault && wasSent && !isLivenessInDoubt(tier) && this.options.viewAgeMs() < VIEW_CURRENT_MS;
-      if (isWaiting && !isMerelySlow && tries.mayLeave({ wasSent, isBodyUsed: bodyUse.isUsed }, worst, this.moment()))
-        running.callOff(doubt);
+    const leave = (doubt: Doubt, worst: Tier): void => {
+      const waiting = { wasSent: running.wasSent, isBodyUsed: bodyUse.isUsed };
+      if (running.isWaiting && tries.mayCallOff(waiting, doubt, worst, this.moment())) running.callOff(doubt);
     };
     const release = this.waiting.enlist(nodeId, (doubt) => leave(doubt, 'damped'));
     if (this.lookout === null) this.polledMs = performance.now();
@@ -283,8 +279,9 @@ export class Sender {
     return new Tries(options, performance.now());
   }
 
-  private moment(): Moment {
-    return { nowMs: performance.now(), isViewStale: this.options.viewAgeMs() > this.options.limits.viewStaleMs };
+  private moment(): AgedMoment {
+    const viewAgeMs = this.options.viewAgeMs();
+    return { nowMs: performance.now(), viewAgeMs, isViewStale: viewAgeMs > this.options.limits.viewStaleMs };
   }
 }
 

@@ -88,6 +88,11 @@ export const memberRecordSchema = z.object({
    * service. From version 5 of the agreed state on.
    */
   addressTakenBy: nodeIdSchema.optional(),
+  /**
+   * The member is SUSPECT or DOWN because its agent reported a blocked event loop, which had lasted this long at the
+   * time of that verdict. Milliseconds. From version 7 of the agreed state on.
+   */
+  eventLoopBlockedMs: z.int().min(0).optional(),
   /** From version 6 of the agreed state on. */
   excluded: exclusionSchema.optional(),
   /** The member has no agent, and coordinators check it. From version 3 of the agreed state on. */

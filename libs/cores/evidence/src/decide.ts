@@ -22,8 +22,14 @@ export type Proposal =
   | { readonly kind: 'left'; readonly incarnation: number; readonly seq: number; readonly reason: string }
   | { readonly kind: 'grade'; readonly to: 'HEALTHY' | 'DEGRADED'; readonly reason: string }
   | { readonly kind: 'mark'; readonly failing: Fault | null; readonly reason: string }
-  | { readonly kind: 'suspect'; readonly cause: SuspectCause; readonly silenceMs: number; readonly reason: string }
-  | { readonly kind: 'down'; readonly silenceMs: number; readonly failure: FailureClass; readonly reason: string };
+  | (Grounds & { readonly kind: 'suspect'; readonly cause: SuspectCause })
+  | (Grounds & { readonly kind: 'down'; readonly failure: FailureClass });
+
+interface Grounds {
+  readonly silenceMs: number;
+  readonly eventLoopBlockedMs?: number;
+  readonly reason: string;
+}
 
 /** Everything on which the decision rests. */
 export interface Case {
@@ -127,13 +133,14 @@ function failing(
   { silenceMs }: Observation,
   finding: Extract<Finding, { kind: 'stalled' | 'silent' }>,
 ): Proposal | null {
-  const { reason } = finding;
+  const { reason, eventLoopBlockedMs } = finding;
+  const grounds = { silenceMs, reason, ...(eventLoopBlockedMs !== undefined && { eventLoopBlockedMs }) };
   // A joining member gets no requests anyway, and is not admitted while it stands still.
   if (record.status === 'JOINING' && finding.kind === 'stalled' && finding.withheld !== null) return null;
   if (record.status !== 'SUSPECT')
-    return { kind: 'suspect', cause: finding.kind === 'stalled' ? 'stalled' : 'silence', silenceMs, reason };
+    return { kind: 'suspect', cause: finding.kind === 'stalled' ? 'stalled' : 'silence', ...grounds };
   if (finding.withheld !== null) return null;
-  return { kind: 'down', silenceMs, failure: finding.kind === 'stalled' ? 'hung' : 'unreachable', reason };
+  return { kind: 'down', failure: finding.kind === 'stalled' ? 'hung' : 'unreachable', ...grounds };
 }
 
 function well(member: Member, observation: Observation, isBelieved: boolean): Proposal | null {

@@ -140,6 +140,7 @@ function frozen(mainLoopStallMs: number, { hungTimeoutMs }: JudgeRules): Finding
   return {
     kind: 'stalled',
     observers: [],
+    eventLoopBlockedMs: Math.floor(mainLoopStallMs),
     reason: `its main loop has not moved for ${seconds(mainLoopStallMs)}`,
     withheld: mainLoopStallMs >= hungTimeoutMs ? null : { cause: 'unconfirmed', detail, isRoutine: true },
   };

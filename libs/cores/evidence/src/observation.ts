@@ -57,6 +57,8 @@ export type Finding =
       readonly kind: 'stalled' | 'silent';
       readonly reason: string;
       readonly observers: readonly string[];
+      /** How long its event loop has been blocked, if the finding rests on its agent's report. Milliseconds. */
+      readonly eventLoopBlockedMs?: number;
       /** Why it is not declared DOWN yet; null if it may be. */
       readonly withheld: Withheld | null;
     };

@@ -2,7 +2,7 @@
  * The commands that can be proposed. A verdict carries what its proposer knew (term, incarnation, last sequence
  * number), so it can be rejected if it is stale when applied. An operator action applies to the current member.
  */
-import type { Checked, Failing } from '@muster/contracts';
+import type { Checked, Failing, MemberRecord } from '@muster/contracts';
 import type { Profile, Registration, TokenState } from './member.js';
 import type { MembershipRules } from './rules.js';
 
@@ -29,6 +29,9 @@ export type FailureClass = (typeof FAILURE_CLASSES)[number];
 /** `stalled`: the process exists but does not run. It carries a smaller penalty than silence. */
 export type SuspectCause = 'silence' | 'stalled';
 
+/** Set in a verdict that rests on the agent's report of a blocked event loop. */
+export type Blocked = Pick<MemberRecord, 'eventLoopBlockedMs'>;
+
 /** Why a member that is alive does not do its job. */
 export type Fault = Omit<Failing, 'sinceUnixMs'>;
 
@@ -42,10 +45,10 @@ export type MemberCommand =
   | (About & { readonly kind: 'grade'; readonly to: 'HEALTHY' | 'DEGRADED' })
   /** Sets or changes the mark `failing`; null takes it away. */
   | (About & { readonly kind: 'mark'; readonly failing: Fault | null })
-  | (About & { readonly kind: 'suspect'; readonly cause: SuspectCause; readonly silenceMs: number })
+  | (About & Blocked & { readonly kind: 'suspect'; readonly cause: SuspectCause; readonly silenceMs: number })
   /** The suspect gave a sign of life. */
   | (About & { readonly kind: 'clear' })
-  | (About & { readonly kind: 'down'; readonly silenceMs: number; readonly failure: FailureClass })
+  | (About & Blocked & { readonly kind: 'down'; readonly silenceMs: number; readonly failure: FailureClass })
   /** The member announced that it is about to leave. */
   | (About & { readonly kind: 'leave' })
   /** The member sent its final heartbeat, or the wait for it ended. */

@@ -297,6 +297,7 @@ export class Membership {
       term,
       agreedMs: this.clock.nowMs,
       unixMs: (agreedMs) => this.clock.unixMs(agreedMs),
+      holds: (stateVersion) => this.holds(stateVersion),
     };
     switch (command.kind) {
       case 'cordon':

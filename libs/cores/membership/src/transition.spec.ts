@@ -2,10 +2,11 @@ import type { MemberStatus } from '@muster/contracts';
 import { MEMBER_STATUSES } from '@muster/contracts';
 import { command, memberIn, action, rules, type Said, T0 } from '../testing/fixtures.js';
 import { FAILURE_CLASSES, type MemberCommand, type OperatorCommand } from './command.js';
+import type { Member } from './member.js';
 import { afterAction } from './operator.js';
 import { type At, transition } from './transition.js';
 
-const at: At = { index: 9, term: 1, agreedMs: T0, unixMs: (agreedMs) => agreedMs };
+const at: At = { index: 9, term: 1, agreedMs: T0, unixMs: (agreedMs) => agreedMs, holds: () => true };
 
 /** Status after the command, or the kind of the rejection. */
 function after(status: MemberStatus, kind: Kind, said: Said = {}): string {
@@ -159,4 +160,18 @@ test('the dead are forgotten after a day, not before', () => {
   expect(after('DOWN', 'reap', { atUnixMs: T0 + rules.reapAfterMs - 1 })).toBe('too-early');
   expect(after('DOWN', 'reap', { atUnixMs: T0 + rules.reapAfterMs })).toBe('forgotten');
   expect(after('HEALTHY', 'reap', { atUnixMs: T0 + rules.reapAfterMs })).toBe('wrong-status');
+});
+
+test('from state version 7 on, a record tells of a blocked event loop for as long as its status rests on that', () => {
+  const blocked = { ...command('suspect'), eventLoopBlockedMs: 900 };
+  const move = (member: Member, said: MemberCommand, version = 7): Member => {
+    const next = transition(rules, member, said, { ...at, holds: (from) => version >= from });
+    if (next.kind !== 'next') throw new Error(next.kind);
+    return next.member;
+  };
+  const suspect = move(memberIn('HEALTHY'), blocked);
+
+  expect(suspect.record.eventLoopBlockedMs).toBe(900);
+  expect(move(suspect, command('down')).record).not.toHaveProperty('eventLoopBlockedMs');
+  expect(move(memberIn('HEALTHY'), blocked, 6).record).not.toHaveProperty('eventLoopBlockedMs');
 });

@@ -26,7 +26,12 @@ export interface At {
   readonly agreedMs: number;
   /** Converts agreed time to wall time. */
   readonly unixMs: (agreedMs: number) => number;
+  /** Whether the rules of a state version apply to the entry. */
+  readonly holds: (stateVersion: number) => boolean;
 }
+
+/** The state version from which a record says that its member's event loop is blocked. */
+const BLOCKED_LOOP_FROM = 7;
 
 type Join = Extract<MemberCommand, { kind: 'join' }>;
 
@@ -249,9 +254,11 @@ function reap(rules: MembershipRules, { record }: Member, command: MemberCommand
 }
 
 function moved(member: Member, command: MemberCommand, at: At, status: MemberStatus, change: Partial<Member>): Member {
-  const before = change.record ?? member.record;
+  const { eventLoopBlockedMs: _, ...before } = change.record ?? member.record;
+  const isBlocked = 'eventLoopBlockedMs' in command && at.holds(BLOCKED_LOOP_FROM);
   const record = {
     ...(isGone(status) ? withoutFailing(before) : before),
+    ...(isBlocked && { eventLoopBlockedMs: command.eventLoopBlockedMs }),
     status,
     reason: command.reason,
     changedAtUnixMs: command.atUnixMs,

@@ -5,23 +5,15 @@
  * members could answer at once. The caller decides whether an attempt may be retried.
  */
 import type { MemberStatusView } from '@muster/contracts';
-import type { Tier } from './candidate.js';
 
-/**
- * While the view is younger than this, the cluster suspects a member whose main loop stands still. One that it does not
- * suspect is merely slow, and keeps the requests that it has. Milliseconds.
- */
-export const VIEW_CURRENT_MS = 2500;
+type Doubted = Pick<MemberStatusView, 'nodeId' | 'status' | 'reason' | 'eventLoopBlockedMs'>;
 
-/** Whether the cluster itself has no sign of life from members of this tier. */
-export const isLivenessInDoubt = (tier: Tier): boolean => tier === 'braked' || tier === 'suspect' || tier === 'down';
-
-type Doubted = Pick<MemberStatusView, 'nodeId' | 'status' | 'reason'>;
-
-/** `isFault`: the doubt comes from the caller's own observations. */
 export interface Doubt {
+  /** The doubt comes from the caller's own observations. */
   readonly isFault: boolean;
   readonly fault: string;
+  /** How long the member's agent has reported a blocked event loop, if it does. Milliseconds. */
+  readonly eventLoopBlockedMs?: number | undefined;
 }
 type CallOff = (doubt: Doubt) => void;
 
@@ -61,9 +53,9 @@ export class PendingAttempts {
     for (const [nodeId, waiters] of this.byMember)
       if (waiters.length === 0 && !present.has(nodeId)) this.byMember.delete(nodeId);
     if (this.count === 0) return;
-    for (const { nodeId, status, reason } of members) {
+    for (const { nodeId, status, reason, eventLoopBlockedMs } of members) {
       if ((status !== 'SUSPECT' && status !== 'DOWN') || braked.has(nodeId)) continue;
-      this.callOff(nodeId, { isFault: false, fault: `it became ${status} meanwhile: ${reason}` });
+      this.callOff(nodeId, { isFault: false, fault: `it became ${status} meanwhile: ${reason}`, eventLoopBlockedMs });
     }
   }
 }

@@ -3,10 +3,14 @@ import { Transfers } from './transfers.js';
 
 const BOOT = { nodeId: 'chat-1', incarnation: 1 };
 
-function openTransfer() {
+function openTransfer(isUnanswered = false) {
   const transfers = new Transfers();
   const transfer = { moved: 0 as number | null, faults: [] as string[] };
-  const forget = transfers.add(BOOT, { progress: () => transfer.moved, cut: (fault) => transfer.faults.push(fault) });
+  const forget = transfers.add(
+    BOOT,
+    { progress: () => transfer.moved, cut: (fault) => transfer.faults.push(fault) },
+    () => isUnanswered,
+  );
   const becomes = (status: MemberStatus, incarnation = 1) => transfers.update([{ ...BOOT, incarnation, status }]);
   const check = (times: number) => {
     for (let count = 0; count < times; count++) transfers.check();
@@ -62,4 +66,13 @@ test('a transfer that has ended is not cut', () => {
   becomes('DOWN');
   check(6);
   expect(transfer.faults).toEqual([]);
+});
+
+test('at a member that is DOWN for a blocked event loop, a stream is cut and an unanswered request is not', () => {
+  const [stream, request] = [openTransfer(false), openTransfer(true)];
+  for (const { transfers, check } of [stream, request]) {
+    transfers.update([{ ...BOOT, status: 'DOWN', eventLoopBlockedMs: 30_000 }]);
+    check(6);
+  }
+  expect([stream.transfer.faults.length, request.transfer.faults.length]).toEqual([1, 0]);
 });

@@ -3,7 +3,8 @@
  *
  * A lost machine closes no connection, so its callers would wait for their time limit. A verdict can also be wrong for
  * this caller, for example if only the coordinators are cut off. A transfer therefore ends only when its member is DOWN
- * and no data has moved for `SILENCE_MS`.
+ * and no data has moved for `SILENCE_MS`. A member whose event loop is blocked is known to run, and may be working on
+ * one of its unanswered requests, so those keep their own time limit.
  */
 import type { MemberStatusView } from '@muster/contracts';
 
@@ -20,6 +21,7 @@ type Boot = Pick<MemberStatusView, 'nodeId' | 'incarnation'>;
 interface OpenTransfer {
   readonly transfer: Transfer;
   readonly incarnation: number;
+  readonly isUnanswered: () => boolean;
 }
 
 interface Silence {
@@ -46,8 +48,8 @@ export class Transfers {
   }
 
   /** Registers a transfer. Returns a function that unregisters it. */
-  add({ nodeId, incarnation }: Boot, transfer: Transfer): () => void {
-    const open = { transfer, incarnation };
+  add({ nodeId, incarnation }: Boot, transfer: Transfer, isUnanswered: () => boolean): () => void {
+    const open = { transfer, incarnation, isUnanswered };
     let list = this.byMember.get(nodeId);
     if (list === undefined) this.byMember.set(nodeId, (list = []));
     list.push(open);
@@ -59,14 +61,14 @@ export class Transfers {
   }
 
   /** Takes a new view. Only DOWN counts: a member that drains, leaves or is suspected keeps its transfers. */
-  update(members: Iterable<Boot & Pick<MemberStatusView, 'status'>>): void {
+  update(members: Iterable<Boot & Pick<MemberStatusView, 'status' | 'eventLoopBlockedMs'>>): void {
     for (const [nodeId, list] of this.byMember) if (list.length === 0) this.byMember.delete(nodeId);
     if (this.byMember.size === 0) return;
-    for (const { nodeId, incarnation, status } of members) {
+    for (const { nodeId, incarnation, status, eventLoopBlockedMs } of members) {
       for (const open of this.byMember.get(nodeId) ?? []) {
         // A newer boot says nothing about the process that holds the transfer, so an earlier verdict stays.
         if (open.incarnation !== incarnation) continue;
-        if (status !== 'DOWN') this.stranded.delete(open);
+        if (status !== 'DOWN' || (eventLoopBlockedMs !== undefined && open.isUnanswered())) this.stranded.delete(open);
         else if (!this.stranded.has(open)) this.stranded.set(open, { progress: open.transfer.progress(), checks: 0 });
       }
     }

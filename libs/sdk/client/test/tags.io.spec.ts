@@ -110,17 +110,16 @@ describe('gRPC', () => {
     const members = versioned(['http://127.0.0.1:1', 'http://127.0.0.1:2']);
     const watchServer = await FakeWatchServer.start(members.slice(0, 1));
     later(() => watchServer.close());
-    let Resolver;
-    const experimental = { statusOrFromValue: null, registerResolver: (_, given) => (Resolver = given) };
+    const registered: unknown[] = [];
+    const registerResolver = (_: string, resolver: unknown) => void registered.push(resolver);
+    const experimental = { statusOrFromValue: null, registerResolver };
     clientOf(watchServer.url, { waitMs: 2000 }).resolveGrpc({ experimental });
+    const Resolver = registered[0] as new (...given: unknown[]) => grpc.experimental.Resolver;
     const lengths: number[] = [];
-    const resolver = new Resolver(
-      { path: 'billing' },
-      ({ value }) => {
-        if (lengths.push(value.length) < 100) resolver.updateResolution();
-      },
-      {},
-    );
+    const listener = ({ value }: { value: unknown[] }) => {
+      if (lengths.push(value.length) < 100) resolver.updateResolution();
+    };
+    const resolver = new Resolver({ path: 'billing' }, listener, {});
     later(() => resolver.destroy());
 
     resolver.updateResolution();

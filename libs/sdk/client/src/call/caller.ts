@@ -4,9 +4,9 @@
  */
 import { publishedCall, type ServiceCall } from '@muster/net';
 import {
+  type AgedMoment,
   type Chosen,
-  isLivenessInDoubt,
-  type Moment,
+  type Doubt,
   type Outcome,
   type Random,
   type Tier,
@@ -15,7 +15,6 @@ import {
   PendingAttempts,
   TRANSFER_CHECK_MS,
   Transfers,
-  VIEW_CURRENT_MS,
 } from '@muster/routing';
 import type { Settings } from '../options.js';
 import type { Changes } from '../view/changes.js';
@@ -83,9 +82,10 @@ export class Caller {
     }, TRANSFER_CHECK_MS).unref();
   }
 
-  private moment(): Moment {
+  private moment(): AgedMoment {
     const nowMs = performance.now();
-    return { nowMs, isViewStale: this.options.view().ageMs(nowMs) > VIEW_STALE_MS };
+    const viewAgeMs = this.options.view().ageMs(nowMs);
+    return { nowMs, viewAgeMs, isViewStale: viewAgeMs > VIEW_STALE_MS };
   }
 
   async pick(callee: Callee): Promise<Instance> {
@@ -218,8 +218,10 @@ export class Caller {
     const { isResent } = plan.tries;
     const startedMs = performance.now();
     let status = 200;
+    let isUnanswered = true;
     const onHead = (given = 200): void => {
       status = given;
+      isUnanswered = false;
       const nowMs = performance.now();
       router.responded({ nodeId, incarnation, nowMs, latencyMs: nowMs - startedMs, status });
     };
@@ -227,7 +229,7 @@ export class Caller {
     router.started(nodeId, startedMs);
     limits.hold(attempt);
     const release = this.watch(plan, attempt);
-    const forgetTransfer = this.transfers.add(chosen, attempt);
+    const forgetTransfer = this.transfers.add(chosen, attempt, () => isUnanswered);
     const result = await attempt.result;
     release();
     if (attempt.streamEnd === null) forgetTransfer();
@@ -238,22 +240,18 @@ export class Caller {
 
   /** Cancels the attempt if its instance becomes suspect and a retry is allowed. The returned function ends this. */
   private watch<T>({ chosen, tries, carrier }: AttemptPlan<T>, attempt: Running<T>): () => void {
-    const isMerelySlow = (): boolean =>
-      attempt.wasSent &&
-      !isLivenessInDoubt(chosen.tier) &&
-      this.options.view().ageMs(performance.now()) < VIEW_CURRENT_MS;
-    const mayLeave = (worst: Tier, isFault: boolean): boolean =>
-      !(isFault && isMerelySlow()) &&
-      tries.mayLeave({ wasSent: attempt.wasSent, isBodyUsed: carrier.isBodyUsed() }, worst, this.moment());
-    const release = this.waiting.enlist(chosen.nodeId, (doubt) => {
-      if (mayLeave('damped', doubt.isFault)) attempt.callOff(doubt);
-    });
+    const leave = (doubt: Doubt, worst: Tier): void => {
+      const waiting = { wasSent: attempt.wasSent, isBodyUsed: carrier.isBodyUsed() };
+      if (tries.mayCallOff(waiting, doubt, worst, this.moment())) attempt.callOff(doubt);
+    };
+    const release = this.waiting.enlist(chosen.nodeId, (doubt) => leave(doubt, 'damped'));
     if (this.lookout === null) this.polledMs = performance.now();
     this.lookout ??= setInterval(() => this.checkForStalled(), POLL_MS).unref();
     if (chosen.tier === 'routable') return release;
-    const timeout = setTimeout(() => {
-      if (mayLeave(chosen.tier, true)) attempt.callOff({ isFault: true, fault: `no answer for ${DOUBT_MS} ms` });
-    }, DOUBT_MS);
+    const timeout = setTimeout(
+      () => leave({ isFault: true, fault: `no answer for ${DOUBT_MS} ms` }, chosen.tier),
+      DOUBT_MS,
+    );
     return () => {
       release();
       clearTimeout(timeout);

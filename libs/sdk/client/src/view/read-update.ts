@@ -29,7 +29,11 @@ export type Update =
     };
 
 /** `url` is null for a member that serves no HTTP. An excluded member is no instance of its service. */
-export type Member = Omit<Instance, 'url'> & { readonly url: string | null; readonly isExcluded?: true };
+export type Member = Omit<Instance, 'url'> & {
+  readonly url: string | null;
+  readonly isExcluded?: true;
+  readonly eventLoopBlockedMs?: number;
+};
 
 type Fields = Readonly<Record<string, unknown>>;
 /** Records, so that the compiler checks for completeness. */
@@ -109,6 +113,7 @@ function readMember(value: unknown): Member | null {
     healthScore: count(healthScore),
     marks: list(marks).filter((mark): mark is MemberMark => typeof mark === 'string' && Object.hasOwn(MARKS, mark)),
     ...failingOf(asFields(from['failing'])),
+    ...(typeof from['eventLoopBlockedMs'] === 'number' && { eventLoopBlockedMs: from['eventLoopBlockedMs'] }),
     ...(typeof from['addressTakenBy'] === 'string' && { addressTakenBy: from['addressTakenBy'] }),
   };
 }
