@@ -21,7 +21,7 @@ test('the folder of a newer release is left as it is, and the way back is in the
   await expect(start(new MemoryBus(), env)).rejects.toMatchObject({
     code: 'RAFT_MEMBER_FAILED',
     message: expect.stringMatching(
-      /^the Raft store .*raft\.sqlite cannot be opened: the agreed state has version 9, and this release reads it up to version 6: start the newer release again, see docs\/operating\/upgrades\.md$/,
+      /^the Raft store .*raft\.sqlite cannot be opened: the agreed state has version 9, and this release reads it up to version 7: start the newer release again, see docs\/operating\/upgrades\.md$/,
     ),
   });
   expect(readFileSync(path).equals(before)).toBe(true);

@@ -395,9 +395,9 @@ describe('a saved state', () => {
           'the snapshot has a state of version 2, and that of this group has version 1: nothing was restored. Raise it first, with `muster raft upgrade`',
       },
     });
-    expect(await restore(7)).toMatchObject({
+    expect(await restore(8)).toMatchObject({
       code: 400,
-      body: { code: 'SNAPSHOT_INVALID', message: expect.stringContaining('reads it up to version 6: restore it with') },
+      body: { code: 'SNAPSHOT_INVALID', message: expect.stringContaining('reads it up to version 7: restore it with') },
     });
     for (const nodeId of ['c1', 'c2', 'c3']) at(nodeId).cluster.membership.raise(2);
     expect(await restore(2)).toMatchObject({ code: 200, body: { members: 1 } });

@@ -1,6 +1,6 @@
 /** Keeps leases from callers that name another environment than their service. */
 import type { LeaseRequest, LeaseResult, LeaseStep } from '@muster/contracts';
-import { afterNaming, environmentIn, exclusionOf, type Membership } from '@muster/membership';
+import { environmentIn, exclusionOf, type Membership } from '@muster/membership';
 
 type Results = readonly LeaseResult[] | null;
 
@@ -33,7 +33,7 @@ function refusalOf(
   const record = membership.member(nodeId)?.record;
   const listedTags = record?.service === service ? record.tags : {};
   const tags = named === undefined ? listedTags : { 'muster-environment': named };
-  const environment = afterNaming(membership.exclusions.environmentOf(service), environmentIn(tags));
+  const environment = membership.exclusions.environmentWith(service, environmentIn(tags));
   const excluded = exclusionOf({ service, tags }, environment);
   return excluded === undefined ? null : `${nodeId} gets no lease: ${excluded.detail}`;
 }

@@ -39,7 +39,7 @@ const hindrance = (): Promise<string> =>
 
 test('a group that is founded by builds that read the newest version begins with it', async () => {
   await three([]);
-  await allHave(6);
+  await allHave(7);
 });
 
 test('one that was founded with an older build is raised by order, once each member reads that', async () => {
@@ -63,19 +63,19 @@ test('one that was founded with an older build is raised by order, once each mem
   await until('all know where c is now', () =>
     [...all.running.values()].every(({ group }) => group.status().peers.some(({ httpUrl }) => httpUrl === door.url)),
   );
-  expect(await all.atLeader(({ group }) => group.upgrade())).toEqual({ from: 1, stateVersion: 6 });
-  expect(await all.atLeader(({ group }) => group.upgrade())).toEqual({ from: 6, stateVersion: 6 });
-  await allHave(6);
+  expect(await all.atLeader(({ group }) => group.upgrade())).toEqual({ from: 1, stateVersion: 7 });
+  expect(await all.atLeader(({ group }) => group.upgrade())).toEqual({ from: 7, stateVersion: 7 });
+  await allHave(7);
 });
 
 test('an older build does not start on the store of a newer state, says what to start instead, and leaves it as it is', async () => {
   await three([]);
-  await allHave(6);
+  await allHave(7);
   await all.commit('x');
   await all.stop('c');
   const before = readFileSync(all.storeOf('c'));
   await expect(all.start('c', OLD)).rejects.toThrow(
-    /raft\.db cannot be opened: the agreed state has version 6, and this release reads it up to version 1: start the newer release again/,
+    /raft\.db cannot be opened: the agreed state has version 7, and this release reads it up to version 1: start the newer release again/,
   );
   expect(readFileSync(all.storeOf('c')).equals(before)).toBe(true);
   const back = await all.start('c');
@@ -85,8 +85,8 @@ test('an older build does not start on the store of a newer state, says what to 
 
 test('an older build is not taken into a group with a newer state, and both sides say why', async () => {
   await three([]);
-  await allHave(6);
-  const reason = "'d' reads the agreed state up to version 1, and the group has version 6";
+  await allHave(7);
+  const reason = "'d' reads the agreed state up to version 1, and the group has version 7";
   const d = await all.start('d', OLD);
   await until('it says so', () => d.group.status().detail.includes(reason));
   const leader = await all.leader();

@@ -1,8 +1,6 @@
 /**
- * Which environment a service has, and which of its members are strays.
- *
- * A service keeps the environment that its first member named. So that a copy which happens to report first never locks
- * production out, a name that is more likely to be production replaces it, unless an operator has chosen the name.
+ * What the name of an environment says, and which members of a service are strays. A service gets the environment that
+ * its first member names, and `succession.ts` says when another replaces it.
  */
 import type { MemberRecord } from '@muster/contracts';
 import { isGone } from './member.js';
@@ -13,6 +11,10 @@ export interface ServiceEnvironment {
   readonly name: string | null;
   /** An operator chose the name, so only an operator changes it. */
   readonly isChosen?: true;
+  /** The last member of this name that is no longer listed had left, and not failed. From state version 7 on. */
+  readonly isVacated?: true;
+  /** The name before a rollout, and the agreed time at which the service left it. From state version 7 on. */
+  readonly former?: { readonly name: string; readonly leftAtMs: number };
 }
 
 type Named = Pick<MemberRecord, 'tags' | 'status'>;
@@ -29,15 +31,23 @@ function rankOf(name: string | null): number {
   return PRODUCTION.test(name) ? 3 : 2;
 }
 
+export const isPlainlyNotProduction = (name: string | null): boolean => rankOf(name) === 0;
+
+/** Whether `name` is more likely that of production than `other`. */
+export const outranks = (name: string | null, other: string | null): boolean => rankOf(name) > rankOf(other);
+
 /** Whether a member that names `name` belongs elsewhere. One that names none never does. */
 export const isStray = (name: string | undefined, environment: ServiceEnvironment): boolean =>
   name !== undefined && name !== environment.name;
 
-/** The environment of a service after a running member has named `name`. */
+/**
+ * The environment of a service after a running member has named `name`, judged by the names alone. State version 6 applies
+ * this to every service, and later ones only to a service whose environment is provisional.
+ */
 export function afterNaming(current: ServiceEnvironment | undefined, name: string | undefined): ServiceEnvironment {
   if (current === undefined) return { name: name ?? null };
   if (name === undefined || current.isChosen === true) return current;
-  return rankOf(name) > rankOf(current.name) ? { name } : current;
+  return outranks(name, current.name) ? { name } : current;
 }
 
 /** Whether the service may follow its own members to any name, because nothing says that it is production. */

@@ -1,101 +1,34 @@
 /** Members of several environments, with and without tokens, applied to the agreed state. */
 import { encodeMember } from '@muster/contracts';
 import fc from 'fast-check';
-import { action, command, profile, rules, T0 } from '../testing/fixtures.js';
-import type { Command, MemberCommand, SingleCommand } from './command.js';
+import { command, profile, rules, T0 } from '../testing/fixtures.js';
+import { HEAD, type Name, Shop, shopOf } from '../testing/shop.js';
 import { EXCLUSIONS_FROM, type Identity, isSameIdentity } from './exclusion.js';
 import { isGone, type TokenState } from './member.js';
-import { Membership } from './membership.js';
 import { environmentIn } from './origin.js';
-import { changesOf } from './outcome.js';
 import { NO_TOKENS, Reviews, TOKEN_GRACE_MS, type TokenEvidence, unsignedBeat } from './reviews.js';
 import { servicesOf } from './service-status.js';
-import type { MembershipSnapshot } from './snapshot.js';
-
-type Name = string | null;
-const HEAD = { term: 1, atUnixMs: T0 };
-
-class Shop {
-  membership = new Membership(rules);
-  /** The exclusions as a reader of the changes knows them. */
-  readonly heard = new Map<string, string | undefined>();
-  private boots = 0;
-
-  constructor(stateVersion = EXCLUSIONS_FROM) {
-    this.membership.raise(stateVersion);
-  }
-
-  apply(applied: Command): void {
-    for (const change of changesOf(
-      this.membership.apply({ index: this.membership.index + 1, term: 1, command: applied }),
-    )) {
-      if (change.kind === 'removed') this.heard.delete(change.nodeId);
-      else if (change.kind !== 'brake') this.heard.set(change.member.nodeId, change.member.excluded?.cause);
-    }
-  }
-
-  joining(nodeId: string, name: Name, token?: TokenState): MemberCommand {
-    const tags: Record<string, string> = name === null ? {} : { 'muster-environment': name };
-    const own = { ...profile, service: 'shop', tags, httpUrl: `http://${nodeId}` };
-    const about = command('join', { nodeId, incarnation: (this.boots += 1) });
-    return { ...about, kind: 'join', profile: own, ...(token && { token }) };
-  }
-
-  join(nodeId: string, name: Name, token?: TokenState): this {
-    this.apply(this.joining(nodeId, name, token));
-    return this;
-  }
-
-  judge(kind: MemberCommand['kind'], nodeId: string, atUnixMs = T0): this {
-    const incarnation = this.membership.member(nodeId)?.record.incarnation ?? 0;
-    this.apply(command(kind, { nodeId, incarnation, atUnixMs, failure: 'crashed' }));
-    return this;
-  }
-
-  act(kind: 'adopt' | 'evict' | 'forget', nodeId: string): this {
-    this.apply(action(kind, { nodeId }));
-    return this;
-  }
-
-  restart(): this {
-    this.membership = new Membership(
-      rules,
-      JSON.parse(JSON.stringify(this.membership.snapshot())) as MembershipSnapshot,
-    );
-    return this;
-  }
-
-  review(reviews: Reviews, nowMs = 0): SingleCommand[] {
-    const commands = reviews.due(this.membership, HEAD, nowMs);
-    for (const due of commands) this.apply(due);
-    return commands;
-  }
-
-  get records() {
-    return [...this.membership.all()].map(({ record }) => record);
-  }
-
-  get excluded(): string[] {
-    return this.records.flatMap(({ nodeId, excluded }) => (excluded === undefined ? [] : [nodeId]));
-  }
-}
-
-const shopOf = (names: readonly Name[], stateVersion?: number): Shop =>
-  names.reduce((shop, name, at) => shop.join(`n${at}`, name), new Shop(stateVersion));
 
 describe('environments', () => {
   test.each<[string, Name[], string[]]>([
     ['a staging copy beside production is excluded', ['production', 'staging'], ['n1']],
     ['so is one that reported first', ['staging', 'production'], ['n0']],
-    ['so is a laptop with any name that reported first', ['ada', 'eu-prod'], ['n0']],
     ['so is one beside a production that names none', [null, 'staging-2', 'pre-prod'], ['n1', 'n2']],
-    ['of two names of equal rank the first stays', ['blue', 'green'], ['n1']],
+    ['of two other names the first stays', ['blue', 'green'], ['n1']],
+    ['even if the second sounds more like production', ['eu-west', 'prod-copy'], ['n1']],
     ['spellings of one name are one environment', ['prod', ' Production', 'PRD'], []],
     ['a member that names none is never excluded', ['production', null], []],
     ['nor does it displace a staging fleet', ['staging', null, 'stage'], []],
     ['a production that begins to name itself is not locked out', [null, 'main', null], []],
   ])('%s', (_, names, excluded) => {
     expect(shopOf(names).excluded).toEqual(excluded);
+  });
+
+  test('a log of state version 6 replays with its own rule, by which a likelier name displaces', () => {
+    const shop = shopOf(['eu-west', 'prod-copy'], EXCLUSIONS_FROM).judge('left', 'n1').act('forget', 'n1');
+    expect(shop.excluded).toEqual(['n0']);
+    expect(shop.membership.snapshot().environments).toEqual([{ service: 'shop', name: 'prod-copy' }]);
+    expect(shop.membership.member('n0')).not.toHaveProperty('namedAtMs');
   });
 
   test('the environment outlasts all members and a restart, and the copy does not hide the outage', () => {
@@ -245,7 +178,7 @@ describe('in any history', () => {
         )
         .map((join) => (shop: Shop) => shop.join(...join)),
       fc
-        .tuple(fc.constantFrom('admit', 'down', 'left'), nodeId)
+        .tuple(fc.constantFrom('admit', 'down', 'leave', 'left'), nodeId)
         .map((verdict) => (shop: Shop) => shop.judge(...verdict)),
       fc.tuple(fc.constantFrom(...actions), nodeId).map((given) => (shop: Shop) => shop.act(...given)),
     );
@@ -269,15 +202,35 @@ describe('in any history', () => {
     );
   });
 
-  test('only an operator or a missing token excludes a running member of production, or one that names none', () => {
+  test('no name of a test system excludes a running member of production, or one that names none', () => {
     fc.assert(
-      fc.property(historyOf(NAMES, ['evict', 'forget']), (steps) => {
+      fc.property(historyOf([null, 'production', 'Prod', 'staging', 'dev'], ['evict', 'forget']), (steps) => {
         const shop = new Shop();
         for (const step of steps)
           for (const { record, token } of step(shop).membership.all()) {
             const isProduction = (environmentIn(record.tags) ?? 'production') === 'production';
             expect(isProduction && token !== 'missing' && !isGone(record.status) && record.excluded).toBeFalsy();
           }
+      }),
+    );
+  });
+
+  test('a member that serves is displaced only if its name is that of a test system, or the former name is back', () => {
+    fc.assert(
+      fc.property(historyOf(NAMES, ['evict', 'forget']), (steps) => {
+        const shop = new Shop();
+        for (const step of steps) {
+          const { serving, records } = shop;
+          const before = shop.membership.exclusions.environmentOf('shop');
+          const after = step(shop).membership.exclusions.environmentOf('shop');
+          const displaced = records.filter(({ nodeId, incarnation }) => {
+            const record = shop.membership.member(nodeId)?.record;
+            const runsOn = record?.incarnation === incarnation && !isGone(record.status) && record.status !== 'LEAVING';
+            return serving.includes(nodeId) && runsOn && record.excluded !== undefined;
+          });
+          const isExcused = ['staging', 'development', undefined].includes(before?.name ?? undefined);
+          expect(isExcused || after?.name === before?.former?.name ? [] : displaced).toEqual([]);
+        }
       }),
     );
   });

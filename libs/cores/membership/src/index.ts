@@ -28,7 +28,8 @@ export {
   type Registration,
   type ActiveStatus,
 } from './member.js';
-export { type Entry, Membership } from './membership.js';
+export { type Entry } from './entry.js';
+export { Membership } from './membership.js';
 export { changesOf, type Outcome, rejectIfStale, type SingleOutcome } from './outcome.js';
 export { incarnationAfter, isRegisteredAs } from './registration.js';
 export { type Forgetting } from './replacement.js';

@@ -47,6 +47,8 @@ export interface Member {
   readonly tenancy?: Tenancy;
   /** Absent if no token was required of this process. From state version 6 on. */
   readonly token?: TokenState;
+  /** Since when the node names its environment, if it names one. Agreed time, milliseconds. From state version 7 on. */
+  readonly namedAtMs?: number;
 }
 
 /** Whether a process has shown a token for its name, service and address. */

@@ -12,16 +12,16 @@ import type { Change, OfServices, Unnumbered } from './change.js';
 import {
   type ActionCommand,
   type BrakeCommand,
-  type Command,
   type FailureClass,
   LEAVES_BRAKE,
   type MemberCommand,
   type ReleaseCommand,
   type SingleCommand,
 } from './command.js';
-import { HOLDS_FROM, unknownKindIn } from './command-versions.js';
+import { HOLDS_FROM } from './command-versions.js';
 import type { DampingView } from './damping.js';
 import { dampingViewOf } from './damping-view.js';
+import { type Entry, requireApplicable } from './entry.js';
 import { EXCLUSIONS_FROM } from './exclusion.js';
 import { ExclusionBook } from './exclusion-book.js';
 import { History } from './history.js';
@@ -43,20 +43,13 @@ import { ServiceTally } from './service-tally.js';
 import { type MembershipSnapshot, type MembershipSnapshotV1, readable, upgraded } from './snapshot.js';
 import { type At, type Next, transition } from './transition.js';
 
-export interface Entry {
-  /** Grows from entry to entry. >= 1. */
-  readonly index: number;
-  readonly term: number;
-  readonly command: Command;
-}
-
 type Kept = { readonly member: Member['record']; readonly effect: OfServices };
 type Changed = Extract<SingleOutcome, { kind: 'changed' }>;
 
 export class Membership {
   private readonly members = new Map<string, Member>();
   private readonly addresses = new AddressBook(this.members);
-  readonly exclusions = new ExclusionBook(this.members);
+  readonly exclusions = new ExclusionBook(this.members, (version) => this.holds(version));
   private readonly services: ServiceTally;
   private readonly brakesHeld: Brakes;
   private readonly clock: AgreedClock;
@@ -96,15 +89,7 @@ export class Membership {
 
   /** Applies an entry completely, or throws without applying any of it. */
   apply(entry: Entry): Outcome {
-    invariant(entry.index > this.lastIndex, 'entries are applied in order, each once', {
-      index: entry.index,
-      last: this.lastIndex,
-    });
-    invariant(entry.term >= this.lastTerm, 'terms never fall along the log', { term: entry.term, last: this.lastTerm });
-    invariant(unknownKindIn(entry.command) === null, 'this release knows every command of the log', {
-      index: entry.index,
-      kind: unknownKindIn(entry.command),
-    });
+    requireApplicable(entry, this);
     this.lastIndex = entry.index;
     this.lastTerm = entry.term;
     this.changes = [];
@@ -377,7 +362,7 @@ export class Membership {
 
   /** Stores what a command has made of a member. */
   private keep(before: Member | undefined, next: Member, command: SingleCommand, at: At): Kept {
-    const kept = this.noted(before, this.exclusions.screen(before, next, command), at);
+    const kept = this.noted(before, this.exclusions.screen(before, next, command, at.agreedMs), at);
     return { member: kept.record, effect: this.store(kept.record.nodeId, kept) };
   }
 
@@ -433,6 +418,7 @@ export class Membership {
     const known = this.members.get(nodeId);
     invariant(known !== undefined, 'only a member is forgotten', { nodeId });
     const effect = this.store(nodeId, undefined);
+    this.exclusions.forget(known, this.clock.nowMs);
     if (isQuiet && effect.services === undefined) return this.changed({ kind: 'removed', nodeId }, command);
     const member = { ...known.record, index, term };
     const change = this.number({ kind: 'updated', member, reason, ...effect }, atUnixMs);

@@ -1,4 +1,5 @@
 /** What the leader proposes so that the agreed state knows which members have shown a token. Reads no clock. */
+import type { Exclusion } from '@muster/contracts';
 import type { Command, ReviewCommand, SingleCommand } from './command.js';
 import { exclusionOf, type Identity, isSameIdentity } from './exclusion.js';
 import { formatExclusionChange } from './exclusion-book.js';
@@ -54,8 +55,7 @@ export class Reviews {
       }
       if (token === member.token && !agreed.exclusions.isOutdated(member)) continue;
       const excluded = exclusionOf(record, agreed.exclusions.environmentOf(record.service), token);
-      const reason =
-        token === 'shown' && excluded === undefined ? 'has shown its token' : formatExclusionChange({ excluded });
+      const reason = reasonOf(member, token, excluded);
       const seen = { nodeId, incarnation, index: record.index };
       commands.push({ kind: 'review', ...head, ...seen, reason, ...(token !== undefined && { token }) });
     }
@@ -81,6 +81,12 @@ export class Reviews {
     const { nodeId, incarnation, profile } = command;
     return { ...command, token: this.evidence.hasShown(nodeId, { ...profile, incarnation }) ? 'shown' : 'missing' };
   }
+}
+
+function reasonOf(member: Member, token: TokenState | undefined, excluded: Exclusion | undefined): string {
+  if (token === member.token && excluded?.detail === member.record.excluded?.detail)
+    return 'its environment is judged again, because the rules have changed';
+  return token === 'shown' && excluded === undefined ? 'has shown its token' : formatExclusionChange({ excluded });
 }
 
 /**

@@ -7,7 +7,7 @@
  * The first release supports version 1. A new version needs a line in `docs/operating/upgrades.md`, and its commands are
  * registered in `libs/cores/membership/src/command-versions.ts`.
  */
-export const STATE_VERSION_MAX = 6;
+export const STATE_VERSION_MAX = 7;
 
 /** Nothing was applied or written. */
 export class StateTooNew extends Error {

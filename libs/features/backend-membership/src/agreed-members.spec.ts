@@ -1,4 +1,4 @@
-import { membershipRules, type SingleCommand } from '@muster/membership';
+import { membershipRules, type MemberCommand } from '@muster/membership';
 import type { SharedStore, StoredValue } from '@muster/shared-store';
 import { AgreedMembers } from './agreed-members.js';
 
@@ -19,7 +19,7 @@ function storeInMemory(): SharedStore {
 const about = (service: string, atUnixMs: number) =>
   ({ nodeId: `${service}-1`, incarnation: 1, seq: 1, term: 1, atUnixMs, reason: 'seen' }) as const;
 
-function join(service: string, atUnixMs: number, tags: Record<string, string> = {}): SingleCommand {
+function join(service: string, atUnixMs: number, tags: Record<string, string> = {}): MemberCommand {
   const place = { zone: 'east', httpUrl: 'http://10.0.0.7:3000', probeUrl: null };
   const profile = { service, tags, resources: { cores: 1, memoryBytes: 1 }, ...place };
   return { ...about(service, atUnixMs), kind: 'join', profile };
@@ -49,4 +49,15 @@ test('a gateway that starts after all members were forgotten knows the environme
   await second.propose(() => [{ ...about('shop', 4000), kind: 'adopt' }]);
   await first.refresh();
   expect(first.membership.member('shop-1')?.record).not.toHaveProperty('excluded');
+});
+
+test('gateways follow a rollout that renames the environment', async () => {
+  const store = storeInMemory();
+  const gateway = () => new AgreedMembers(store, membershipRules({ stabilisationMs: 0 }), () => {});
+  const [first, second] = [gateway(), gateway()];
+  await first.propose(() => [join('shop', 1000, { 'muster-environment': 'prod' })]);
+  await second.propose(() => [{ ...join('shop', 2000, { 'muster-environment': 'prod-eu' }), nodeId: 'shop-2' }]);
+  expect(second.membership.member('shop-2')?.record.excluded).toMatchObject({ environment: 'production' });
+  await first.propose(() => [{ ...about('shop', 3000), kind: 'left' }]);
+  expect(first.membership.member('shop-2')?.record).not.toHaveProperty('excluded');
 });

@@ -325,7 +325,7 @@ test('a store of a later release is refused with both versions and the way back,
   for (const place of [left, dirname(path)]) {
     const before = digestsIn(place);
     expect(() => RaftStore.open(join(place, 'raft.db'))).toThrow(
-      'the agreed state has version 9, and this release reads it up to version 6: start the newer release again',
+      'the agreed state has version 9, and this release reads it up to version 7: start the newer release again',
     );
     expect(digestsIn(place)).toEqual(before);
   }
