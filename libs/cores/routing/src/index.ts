@@ -12,3 +12,6 @@ export { type Doubt, PendingAttempts } from './pending-attempts.js';
 export { isContent, isPreferred, type WatchCandidate, type WatchCurrent } from './watch-choice.js';
 export { Selection, formatRule, type TagRule } from './selection.js';
 export { type Transfer, TRANSFER_CHECK_MS, Transfers } from './transfers.js';
+export { Admission, type AdmissionRefusal, type Ticket } from './capacity/admission.js';
+export { FairPool, type PlaceCount } from './capacity/fair-pool.js';
+export { type Places, placesFor } from './capacity/places.js';

@@ -1,0 +1,35 @@
+/** How many open requests a gateway can hold. */
+
+export interface Resources {
+  /** Of the machine or the container. Bytes. */
+  readonly memoryBytes: number;
+  /** The limit of V8's heap. Bytes. */
+  readonly heapBytes: number;
+  /** Infinite where the system has no such limit, or does not tell it. */
+  readonly openFilesMax: number;
+}
+
+export interface Places {
+  readonly count: number;
+  /** What allows no more. */
+  readonly bound: 'memory' | 'open-files' | 'ceiling';
+}
+
+const MIB = 2 ** 20;
+/** What a gateway needs without requests, and for each open one, with its two connections. Bytes. */
+const MEMORY = { idle: 160 * MIB, each: 44 * 1024 };
+const HEAP = { idle: 64 * MIB, each: 16 * 1024 };
+/** For the gateway's own files and connections. */
+const FILES_RESERVED = 256;
+/** More would run out of local ports at one member, of which Linux has about 28,000. */
+const PLACES_MAX = 20_000;
+/** A gateway with very little memory still serves. */
+const PLACES_MIN = 1000;
+
+export function placesFor({ memoryBytes, heapBytes, openFilesMax }: Resources): Places {
+  const fitting = Math.min((memoryBytes - MEMORY.idle) / MEMORY.each, (heapBytes - HEAP.idle) / HEAP.each);
+  const byMemory = Math.max(PLACES_MIN, Math.floor(fitting));
+  const byFiles = Math.floor(Math.max(openFilesMax / 2, openFilesMax - FILES_RESERVED) / 2);
+  const count = Math.min(byMemory, byFiles, PLACES_MAX);
+  return { count, bound: count === PLACES_MAX ? 'ceiling' : count === byFiles ? 'open-files' : 'memory' };
+}
