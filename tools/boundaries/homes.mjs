@@ -44,6 +44,13 @@ const HOMES = [
     // These cannot import the rest of the common layer.
     homes: ['libs/common/base/', 'libs/common/', 'libs/cores/', PAGE],
   },
+  {
+    subject: 'the rule on who takes requests (`takersOf`)',
+    // A function of such a name, or a test of a member for having neither marks nor an exclusion.
+    pattern:
+      /(?:const|function) (?:isServing|takesRequests|tierOf|takersOf|servingOf|isInRotation)(?: = \(|\(|<)|marks\.length === 0 &&\s+(?:!\w*\.?excluded|\w*\.?excluded === undefined)/,
+    homes: ['libs/cores/membership/src/service-takers.ts'],
+  },
   { subject: 'a private path of a library', pattern: /from '(undici|fastify|prom-client)\/lib\//, homes: [] },
 ];
 

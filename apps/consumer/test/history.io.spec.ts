@@ -9,6 +9,7 @@ import type { Database } from '../src/database/database.js';
 import { MemberHistory1766700000000 } from '../src/database/migrations/1766700000000-member-history.js';
 import { MemberLives1766800000000 } from '../src/database/migrations/1766800000000-member-lives.js';
 import { FailingMembers1766900000000 } from '../src/database/migrations/1766900000000-failing-members.js';
+import { MemberStanding1767400000000 } from '../src/database/migrations/1767400000000-member-standing.js';
 import { reconcileHistory } from '../src/history/confirm-history.js';
 import { coordinatorStatus } from '../src/history/coordinator-status.js';
 import { expireHistory } from '../src/history/expire-history.js';
@@ -82,6 +83,7 @@ describe.each(DATABASE_KINDS)('history on %s', (kind) => {
         new MemberHistory1766700000000(),
         new MemberLives1766800000000(),
         new FailingMembers1766900000000(),
+        new MemberStanding1767400000000(),
       ];
       for (const migration of migrations.toReversed()) await migration.down(queryRunner);
       for (const migration of migrations) await migration.up(queryRunner);
@@ -135,6 +137,26 @@ describe.each(DATABASE_KINDS)('history on %s', (kind) => {
     expect(await api.service('shop', days(52, 42))).toMatchObject(expected);
     await migrateAgain();
     expect(await api.service('shop', days(52, 42))).toMatchObject(expected);
+  });
+
+  test('an excluded member hides no outage, also in rows from before the column', async () => {
+    const { positions, writer } = replica(database, EVENT_TABLE);
+    await positions.assign([{ topic: EVENTS_TOPIC.name, partition: 0 }]);
+    const copy = event(60, 'shop-2', null, 'JOINING');
+    const member = { ...copy.data.member, excluded: { cause: 'environment', detail: 'it names staging' } };
+    const outage = [event(50, 'shop-1', 'HEALTHY', 'DOWN'), event(47, 'shop-1', 'DOWN', 'JOINING')];
+    await writer.write(eventBatch([{ ...copy, data: { ...copy.data, member } }, ...outage], 100));
+    expect(await api.service('shop', days(52, 42))).toMatchObject({ downMs: 3 * DAY });
+    await migrateAgain();
+    expect(await api.service('shop', days(52, 42))).toMatchObject({ downMs: 3 * DAY });
+  });
+
+  test('the outage of a member ends when the status no longer lists it', async () => {
+    const { positions, writer } = replica(database, EVENT_TABLE);
+    await positions.assign([{ topic: EVENTS_TOPIC.name, partition: 0 }]);
+    await writer.write(eventBatch([event(50, 'shop-1', 'HEALTHY', 'DOWN')], 100));
+    await reconcileHistory(database, statusOf(BACK), new Date(NOW - 49 * DAY));
+    expect(await api.service('shop', days(52, 42))).toMatchObject({ upMs: 2 * DAY, downMs: DAY, offMs: 7 * DAY });
   });
 
   test('the mark failing is taken from the status when its event is missing', async () => {

@@ -7,7 +7,6 @@ import { onDemand } from './frame/on-demand.js';
 import { MemberPage } from './pages/member/page.js';
 import { MembersPage } from './pages/members/page.js';
 import { OverviewPage } from './pages/overview/page.js';
-import { ProblemPage } from './pages/problem/page.js';
 import { WithStorage } from './parts/storage.js';
 import { PAGE } from './paths.js';
 
@@ -24,6 +23,7 @@ const CoordinatorsPage = onDemand(
 const HealthPage = onDemand('Gateways', async () => (await import('./pages/health/page.js')).HealthPage);
 const EventsPage = onDemand('Events', async () => (await import('./pages/events/page.js')).EventsPage);
 const ProblemsPage = onDemand('Problems', async () => (await import('./pages/problems/page.js')).ProblemsPage);
+const ProblemPage = onDemand('Problem', async () => (await import('./pages/problem/page.js')).ProblemPage);
 const DependencyPage = onDemand('Dependency', async () => (await import('./pages/dependency/page.js')).DependencyPage);
 const ServicePage = onDemand<{ name: string }>(
   'Service',

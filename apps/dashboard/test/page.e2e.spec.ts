@@ -96,7 +96,7 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
     await box.waitFor();
     expect(await seriousFindings(page)).toEqual([]);
     await box.click();
-    await page.getByRole('heading', { name: 'billing is degraded. 14 of 15 serving.' }).waitFor();
+    await page.getByRole('heading', { name: 'billing is degraded. 14 of 15 take requests.' }).waitFor();
     await page.getByRole('link', { name: /billing-4 Down\. Its process has ended/ }).waitFor();
     await page.getByText(/^billing was up [\d.]+% of the time\. 1 outage\.$/).waitFor();
     await page.locator('aside a[href="/ui/group?name=billing&kafka=main"]').waitFor();

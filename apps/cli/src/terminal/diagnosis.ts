@@ -33,7 +33,7 @@ export function diagnose(
     ...ofMembers(status, nowUnixMs),
     ...ofServices(reports),
     // A closed port indicates a wrong address only if the member is known to be running.
-    ...ofPorts(reports.filter(({ member }) => status.hasQuorum && isServing(member))),
+    ...ofPorts(reports.filter(({ member }) => status.hasQuorum && isKnownToRun(member))),
     ...ofClocks(reports),
     ...ofDisks(reports),
     ...ofMissingTopics(reports),
@@ -50,7 +50,7 @@ export function diagnose(
 export const hasNoCoordinators = ({ hasQuorum, leaderId, membership }: ClusterStatus): boolean =>
   hasQuorum && leaderId === null && !Object.values(membership).some(({ service }) => service === 'coordinator');
 
-const isServing = ({ status }: MemberStatusView): boolean => status === 'HEALTHY' || status === 'DEGRADED';
+const isKnownToRun = ({ status }: MemberStatusView): boolean => status === 'HEALTHY' || status === 'DEGRADED';
 
 const ok = (topic: string, text: string): Finding[] => [{ topic, state: 'ok', text, remedy: null }];
 const wrong = (topic: string, text: string, remedy: string | null): Finding => ({
@@ -108,7 +108,7 @@ function ofMembers({ membership, hasQuorum }: ClusterStatus, nowUnixMs: number):
 function ofServices(reports: readonly SelfReport[]): Finding[] {
   const answering = reports.filter(({ failing }) => failing !== null);
   const silent = reports
-    .filter(({ member, failing }) => failing === null && isServing(member) && member.checked === undefined)
+    .filter(({ member, failing }) => failing === null && isKnownToRun(member) && member.checked === undefined)
     .map(({ member }) => member.nodeId);
   const found = answering.flatMap(({ member, failing }) =>
     (failing ?? []).map((text) => wrong('services', `${member.nodeId} is not ready: ${text}`, null)),

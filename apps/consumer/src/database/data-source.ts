@@ -20,6 +20,7 @@ import { ColumnGrants1767000000000 } from './migrations/1767000000000-column-gra
 import { LogLookups1767100000000 } from './migrations/1767100000000-log-lookups.js';
 import { DatabaseId1767200000000 } from './migrations/1767200000000-database-id.js';
 import { BlockSummaries1767300000000 } from './migrations/1767300000000-block-summaries.js';
+import { MemberStanding1767400000000 } from './migrations/1767400000000-member-standing.js';
 
 /** Any number, the same in all replicas. */
 const MIGRATION_LOCK = 7_316_508_312;
@@ -47,6 +48,7 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
     LogLookups1767100000000,
     DatabaseId1767200000000,
     BlockSummaries1767300000000,
+    MemberStanding1767400000000,
   ],
   migrationsTableName: 'consumer_migration',
   installExtensions: false,

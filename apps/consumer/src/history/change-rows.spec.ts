@@ -9,6 +9,7 @@ const rowOf = (nodeId: string, reason: string): ChangeRow => ({
   to: 'DOWN',
   marks: [],
   failing: null,
+  standing: null,
   reason,
   source: '/muster/m',
   incarnation: 1,
@@ -19,7 +20,7 @@ const rowOf = (nodeId: string, reason: string): ChangeRow => ({
 
 test('rows become changes with the same values, and are not copied', () => {
   const rows = [rowOf('billing-1', 'silent'), rowOf('billing-2', 'silent'), rowOf('billing-1', 'crashed')];
-  const expected = rows.map((row) => ({ ...row, failing: undefined }));
+  const expected = rows.map((row) => ({ ...row, failing: undefined, standing: undefined }));
   const changes = changesFromRows(rows);
   expect(changes).toStrictEqual(expected);
   for (const [at, change] of changes.entries()) expect(change).toBe(rows[at]);

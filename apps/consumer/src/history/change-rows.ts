@@ -1,8 +1,8 @@
 /** Turns the rows of a history query into the changes that `@muster/history` takes. */
-import type { Failing } from '@muster/contracts';
 import type { StoredChange } from '@muster/history';
 
-export type ChangeRow = Omit<StoredChange, 'failing'> & { readonly failing: Failing | null };
+type Optional = 'failing' | 'standing';
+export type ChangeRow = Omit<StoredChange, Optional> & { readonly [Column in Optional]: StoredChange[Column] | null };
 
 /**
  * Reuses the rows, because the heap has no room for a copy of the largest result. Equal texts become one string, since
@@ -16,12 +16,13 @@ export function changesFromRows(rows: readonly ChangeRow[]): StoredChange[] {
     return known ?? text;
   };
   return rows.map((row) =>
-    Object.assign<Omit<StoredChange, 'failing'>, Partial<StoredChange>>(row, {
+    Object.assign<Omit<StoredChange, Optional>, Partial<StoredChange>>(row, {
       nodeId: shared(row.nodeId),
       service: shared(row.service),
       source: shared(row.source),
       reason: shared(row.reason),
       failing: row.failing ?? undefined,
+      standing: row.standing ?? undefined,
     }),
   );
 }

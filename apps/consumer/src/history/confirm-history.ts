@@ -1,5 +1,6 @@
 /** Compares the stored history with a coordinator's status. Without that, a time without events would stay unknown. */
 import type { ClusterStatus } from '@muster/contracts';
+import { NO_LONGER_A_MEMBER } from '@muster/history';
 import type { Database } from '../database/database.js';
 import { storableJson } from '../database/postgres-text.js';
 import { queryRows } from '../database/query-rows.js';
@@ -16,7 +17,8 @@ const CONFIRM = `WITH confirmed AS (
 
 /** $1 source, $2 members, $3 index of the status, $4 time. */
 const RECONCILE = `WITH listed AS (
-    SELECT * FROM jsonb_to_recordset($2::jsonb) AS m("nodeId" text, incarnation bigint, index bigint,
+    SELECT m.*, member_standing(member) AS standing FROM jsonb_array_elements($2::jsonb) AS member,
+      jsonb_to_record(member) AS m("nodeId" text, incarnation bigint, index bigint,
       "changedAtUnixMs" float8, service text, zone text, status text, marks text[], reason text, failing jsonb)
   ), latest AS (
     SELECT DISTINCT ON (node_id) * FROM member_change WHERE source = $1
@@ -24,11 +26,11 @@ const RECONCILE = `WITH listed AS (
   )
   INSERT INTO member_change (${CHANGE_COLUMNS})
   SELECT "nodeId", $1, incarnation, index, 0, to_timestamp(GREATEST("changedAtUnixMs", (failing ->> 'sinceUnixMs')::float8) / 1000),
-    service, zone, NULL, status, marks, reason, true, failing
+    service, zone, NULL, status, marks, reason, true, failing, standing
   FROM listed WHERE NOT EXISTS (SELECT FROM latest WHERE node_id = "nodeId" AND log_index >= index)
   UNION ALL
-  SELECT node_id, $1, incarnation, $3, 0, $4, service, zone, NULL, 'LEFT', '{}', 'no longer a member', true, NULL
-  FROM latest WHERE to_status NOT IN ('DOWN', 'LEFT') AND log_index < $3::bigint AND node_id NOT IN (SELECT "nodeId" FROM listed)
+  SELECT node_id, $1, incarnation, $3, 0, $4, service, zone, NULL, 'LEFT', '{}', '${NO_LONGER_A_MEMBER}', true, NULL, NULL
+  FROM latest WHERE to_status <> 'LEFT' AND log_index < $3::bigint AND node_id NOT IN (SELECT "nodeId" FROM listed)
   ON CONFLICT DO NOTHING`;
 
 /** The `source` of the events that this group of coordinators publishes. */
@@ -47,7 +49,7 @@ export async function confirmHistory(database: Database, status: ClusterStatus, 
 
 /**
  * Stores a snapshot of each member whose latest event is missing, for example because the bus deleted it before this
- * database existed. Call it only with a confirmed status.
+ * database existed, and of each that was removed without an event. Call it only with a confirmed status.
  */
 export async function reconcileHistory(database: Database, status: ClusterStatus, now: Date): Promise<void> {
   const members = storableJson(Object.values(status.membership));

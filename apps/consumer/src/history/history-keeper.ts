@@ -24,6 +24,8 @@ export class HistoryKeeper implements OnApplicationBootstrap, BeforeApplicationS
   private roundCount = 0;
   /** The group that the previous round confirmed; null after a gap, in which events may have been lost. */
   private confirmedSource: string | null = null;
+  /** The members that were DOWN in the previous round. Their outages end when they are removed, which may have no event. */
+  private downNodeIds: readonly string[] = [];
   private isFailing = false;
 
   constructor(private readonly parts: HistoryKeeperParts) {}
@@ -51,7 +53,11 @@ export class HistoryKeeper implements OnApplicationBootstrap, BeforeApplicationS
       const status = await this.parts.status();
       const now = new Date();
       if (!(await confirmHistory(database, status, now))) return;
-      if (before !== sourceOf(status)) await reconcileHistory(database, status, now);
+      const isOneRemoved = this.downNodeIds.some((nodeId) => !Object.hasOwn(status.membership, nodeId));
+      if (before !== sourceOf(status) || isOneRemoved) await reconcileHistory(database, status, now);
+      this.downNodeIds = Object.values(status.membership).flatMap((member) =>
+        member.status === 'DOWN' ? member.nodeId : [],
+      );
       this.confirmedSource = sourceOf(status);
       this.isFailing = false;
     } catch (error) {

@@ -2,6 +2,7 @@
 import type { Period } from '@muster/contracts';
 import type { StoredHistory } from '@muster/history';
 import { AppError } from '@muster/service-host';
+import type { EntityManager } from 'typeorm';
 import { BY_INDEX } from '../blocks/planner.js';
 import type { Database } from '../database/database.js';
 import { HistoryRetentionEntity } from '../database/entities/history-retention.entity.js';
@@ -36,19 +37,40 @@ export class HistoryReader {
     return this.queue.run(() => this.readNow(period, nowUnixMs, subject), callerGone);
   }
 
-  private async readNow(period: Period, nowUnixMs: number, subject?: Subject): Promise<StoredHistory> {
+  private readRows(manager: EntityManager, period: Period, subject?: Subject): Promise<readonly ChangeRow[]> {
     const parameters = [
       new Date(period.fromUnixMs),
       new Date(period.toUnixMs),
       ...(subject === undefined ? [] : [subject.name]),
     ];
-    const sql = `${changesOf(subject?.kind ?? 'all')} LIMIT ${this.changesMax + 1}`;
+    return queryRows<ChangeRow>(
+      manager,
+      `${changesOf(subject?.kind ?? 'all')} LIMIT ${this.changesMax + 1}`,
+      parameters,
+    );
+  }
+
+  /** Whether a marked member took requests depends on its peers. If they have too many changes, it counts as not taking any. */
+  private async readRowsWithPeers(
+    manager: EntityManager,
+    period: Period,
+    subject?: Subject,
+  ): Promise<readonly ChangeRow[]> {
+    const own = await this.readRows(manager, period, subject);
+    const marked = subject?.kind === 'member' ? own.findLast(({ marks }) => marks.length > 0) : undefined;
+    if (marked === undefined) return own;
+    const ofService = await this.readRows(manager, period, { kind: 'service', name: marked.service });
+    const all = [...own, ...ofService.filter(({ nodeId }) => nodeId !== marked.nodeId)];
+    return Math.max(all.length, ofService.length) > this.changesMax ? own : all;
+  }
+
+  private async readNow(period: Period, nowUnixMs: number, subject?: Subject): Promise<StoredHistory> {
     const { terms, changes, retention } = await this.database.use(
       async (manager) => {
         await manager.query(BY_INDEX);
         return {
           terms: await manager.getRepository(HistoryTermEntity).find(),
-          changes: await queryRows<ChangeRow>(manager, sql, parameters),
+          changes: await this.readRowsWithPeers(manager, period, subject),
           retention: await manager.getRepository(HistoryRetentionEntity).findOneBy({ isOnlyRow: true }),
         };
       },

@@ -12,7 +12,7 @@ import {
   type TeamLink,
   type TestNotificationResult,
 } from '@muster/contracts';
-import { isServing } from '@muster/explain';
+import { takersOf } from '@muster/membership';
 import {
   fillLinks,
   type Finding,
@@ -281,7 +281,7 @@ export class ProblemWatch {
     const gateways = [...cluster.membership.all()]
       .map(({ record }) => record)
       .filter((record) => isOfOwnService('gateway', record) && record.httpUrl !== null);
-    const url = notify.pageUrl ?? (gateways.find(isServing) ?? gateways[0])?.httpUrl;
+    const url = notify.pageUrl ?? (takersOf(gateways)[0] ?? gateways[0])?.httpUrl;
     return {
       cluster: cluster.name,
       pageUrl: url?.replace(/(\/ui)?\/*$/, '') ?? null,

@@ -78,7 +78,10 @@ export class AgreedReads implements ClusterReads {
   services(request: ClusterRequest): Promise<ClusterServices> {
     return this.reads.answer(request, () => ({
       hasQuorum: this.cluster.status().hasQuorum,
-      services: servicesOf(Array.from(this.cluster.membership.all(), ({ record }) => record)),
+      services: servicesOf(
+        Array.from(this.cluster.membership.all(), ({ record }) => record),
+        this.cluster.membership.brakes(),
+      ),
     }));
   }
 

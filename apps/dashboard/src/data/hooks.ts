@@ -1,6 +1,7 @@
 /** Hooks for the live view and the clock. Each triggers a render only when its part changes. */
 import type { Brake } from '@muster/contracts';
-import { useCallback, useSyncExternalStore } from 'react';
+import { takersOf } from '@muster/membership';
+import { useCallback, useMemo, useSyncExternalStore } from 'react';
 import type { Link } from '../live/link.js';
 import { nowUnixMs, onTick } from './clock.js';
 import { type LiveChange, type Member, store } from './store.js';
@@ -32,6 +33,12 @@ export const useClusterName = (): string => useSyncExternalStore(onState, () => 
 export const useIsExposed = (): boolean => useSyncExternalStore(onState, () => store.view.isExposed);
 export const useBrakes = (): readonly Brake[] => useSyncExternalStore(onState, () => store.view.brakes);
 export const useLink = (): Link => useSyncExternalStore(onLink, () => store.link);
+
+/** The node ids of the members that take requests. */
+export function useTakers(): ReadonlySet<string> {
+  const [members, brakes] = [useMembers(), useBrakes()];
+  return useMemo(() => new Set(takersOf(members, brakes).map(({ nodeId }) => nodeId)), [members, brakes]);
+}
 
 /** Changes since the page was opened, newest first. */
 export const useLiveChanges = (): readonly LiveChange[] => useSyncExternalStore(onState, () => store.changes);

@@ -1,6 +1,5 @@
 /** Links to log records, offered only where there are some: agents send none. */
-import { isServing } from '@muster/explain';
-import { findOwnService } from '@muster/membership';
+import { findOwnService, takersOf } from '@muster/membership';
 import type { ComponentProps, ReactNode } from 'react';
 import { Link } from 'wouter';
 import { nowUnixMs } from '../data/clock.js';
@@ -22,8 +21,8 @@ function pathOf({ nodeId, service, aroundUnixMs }: LogsPlace): string {
 
 /** False until records are found, and for null. */
 export function useHasLogs(place: LogsPlace | null): boolean {
-  const hasConsumer = useEachSecond(() =>
-    store.members.some((one) => findOwnService(one) === 'consumer' && isServing(one)),
+  const hasConsumer = useEachSecond(
+    () => takersOf(store.members.filter((one) => findOwnService(one) === 'consumer')).length > 0,
   );
   const path = place !== null && hasConsumer ? pathOf(place) : null;
   // A user without permission still gets the link: the logs page explains the refusal.

@@ -1,8 +1,8 @@
-/** The instances with their routing tier and weight. Built on demand and cached until the view changes. */
+/** The instances with their health and weight. Built on demand and cached until the view changes. */
 import { withinMs } from '@muster/base';
 import type { Brake, ClusterStatus, MemberStatusView } from '@muster/contracts';
 import { Changes, type Instance, instancesOf } from '@muster/discovery';
-import { tierOf, weightOf } from '@muster/routing';
+import { weightOf } from '@muster/routing';
 import { knownStatus } from '../view/known-status.js';
 import type { MembershipView } from '../view/membership-view.js';
 
@@ -78,13 +78,8 @@ export class Catalogue {
   }
 
   private made(): Listing {
-    const { index, source } = knownStatus(this.view);
-    const braked = new Set(this.brakes.flatMap(({ nodeIds }) => nodeIds));
-    const instances = instancesOf(this.members, (member) => ({
-      tier: tierOf(member, braked.has(member.nodeId)),
-      weight: weightOf(member),
-      skipsAdmission: source === 'gossip',
-    }));
+    const { index } = knownStatus(this.view);
+    const instances = instancesOf(this.members, this.brakes, weightOf);
     this.changes.note(instances, index);
     return { instances, changes: this.changes };
   }

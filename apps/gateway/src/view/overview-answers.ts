@@ -32,9 +32,9 @@ function historyFrom({ events }: Kept, status: ClusterStatus, minutes: number): 
   return historyOf({ turns: events.flatMap(turnOf), now, nowUnixMs: Date.now(), minutes });
 }
 
-export const servicesFrom = ({ hasQuorum, membership }: ClusterStatus): ClusterServices => ({
+export const servicesFrom = ({ hasQuorum, membership, brakes }: ClusterStatus): ClusterServices => ({
   hasQuorum,
-  services: servicesOf(Object.values(membership)),
+  services: servicesOf(Object.values(membership), brakes),
 });
 
 /** `seenBy`: the name of this gateway; null in a cluster without coordinators. */

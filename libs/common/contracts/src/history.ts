@@ -1,10 +1,10 @@
 /** The responses below `GET /cluster/history/` at a gateway, and below `GET /history/` at a consumer. */
 import { z } from 'zod';
-import { failingSchema, memberMarkSchema, memberStatusSchema } from './member.js';
+import { exclusionSchema, failingSchema, memberMarkSchema, memberStatusSchema } from './member.js';
 
 /**
- * `up`: takes requests. `down`: has failed; for a service, no member takes requests. `off`: not in service by intent,
- * or not there yet. `unknown`: nothing reliable is stored about that time.
+ * `up`: takes requests and answers them. `down`: has failed; for a service, no member is up. `off`: not in service by
+ * intent, or not listed. `unknown`: nothing reliable is stored about that time.
  */
 export const conditionSchema = z.enum(['up', 'down', 'off', 'unknown']);
 export type Condition = z.infer<typeof conditionSchema>;
@@ -28,6 +28,7 @@ export const memberChangeSchema = z.object({
   marks: z.array(memberMarkSchema),
   /** With `isTotal`, the member counts as down. */
   failing: failingSchema.optional(),
+  excluded: exclusionSchema.optional(),
   /** Why it changed: the reason of the new status, or what happened beside the status. */
   reason: z.string(),
 });

@@ -13,11 +13,13 @@ export const serviceStatusSchema = z.object({
   state: serviceStateSchema,
   /** For people: `all 3 members fail the check database: connection refused`. */
   reason: serviceReasonSchema,
-  /** Members that are meant to serve: not LEAVING, LEFT, cordoned, drained or replaced. */
+  /** Members that are meant to serve: not LEAVING, LEFT or replaced, nor cordoned or drained while another can. */
   expectedCount: z.int().min(0),
-  /** Expected members that serve, even if badly. */
+  /** Members that requests are sent to, also as a last resort, whether or not they answer. Absent in release 2.0. */
+  takingCount: z.int().min(0).optional(),
+  /** Members that take requests and answer them, even if badly. */
   servingCount: z.int().min(0),
-  /** Expected members that impair the service. 0 for a service that is down because it was stopped or cordoned. */
+  /** Expected members that impair the service. 0 for a service that is down because it was stopped. */
   faultyCount: z.int().min(0),
   /** The first ten faulty members, the worst first. */
   faultyNodeIds: z.array(z.string()),

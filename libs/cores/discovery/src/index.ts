@@ -17,13 +17,5 @@ export { readCheck, readReport, readService } from './consul/registration.js';
 export { type ConsulQuery, type Nearby, readQuery, selected } from './consul/query.js';
 export { instancesNamed, nameWithin } from './dns/names.js';
 export { type DnsReply, dnsReply, type DnsZone } from './dns/records.js';
-export {
-  type Address,
-  addressOf,
-  type Health,
-  hostPort,
-  type Instance,
-  instancesOf,
-  type RoutingStatus,
-} from './instance.js';
+export { type Address, addressOf, type Health, hostPort, type Instance, instancesOf } from './instance.js';
 export { type TargetGroup, targetGroups } from './prometheus.js';

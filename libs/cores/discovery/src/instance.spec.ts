@@ -1,43 +1,48 @@
 import type { MemberStatusView } from '@muster/contracts';
-import { addressOf, hostPort, instancesOf, type RoutingStatus } from './instance.js';
+import { addressOf, hostPort, instancesOf } from './instance.js';
 import { agentCheckReply } from './agent-check.js';
 import { checkEntry } from './consul/entries.js';
 import { targetGroups } from './prometheus.js';
 import { memberOf } from '../testing/members.js';
 
-const reported = (members: readonly MemberStatusView[], routed: Readonly<Record<string, RoutingStatus>>) =>
+const weightOf = ({ healthScore }: MemberStatusView): number => healthScore / 100;
+const reported = (members: readonly MemberStatusView[], braked: string[] = []) =>
   Object.fromEntries(
-    instancesOf(members, ({ nodeId }) => routed[nodeId] ?? { tier: 'routable', weight: 1 }).map(
-      ({ member, health, weight }) => [member.nodeId, [health, weight]],
-    ),
+    instancesOf(members, [{ nodeIds: braked }], weightOf).map(({ member, health, weight }) => [
+      member.nodeId,
+      [health, weight],
+    ]),
   );
+const scored = (nodeId: string, more: Partial<MemberStatusView> = {}) =>
+  memberOf(nodeId, { healthScore: 100, httpUrl: 'http://10.0.0.1:80', ...more });
 
-test('only members that should get traffic pass, with their score as weight', () => {
-  const ids = ['well', 'weak', 'cordoned', 'dead', 'gone', 'silent'];
-  const members = [...ids.map((nodeId) => memberOf(nodeId)), memberOf('new', { status: 'JOINING' })];
-  const routed = {
-    weak: { tier: 'routable', weight: 0.214 },
-    cordoned: { tier: 'cordoned', weight: 0.05 },
-    dead: { tier: 'down', weight: 0 },
-    gone: { tier: null, weight: 1 },
-    silent: { tier: 'braked', weight: 1 },
-  };
-  expect(reported(members, routed)).toEqual({
-    cordoned: ['critical', 5],
+test('only members that take requests pass, with their score as weight', () => {
+  const members = [
+    scored('well'),
+    scored('weak', { healthScore: 21.4 }),
+    scored('cordoned', { marks: ['cordoned'] }),
+    scored('dead', { status: 'DOWN', healthScore: 0 }),
+    scored('gone', { status: 'LEFT' }),
+    scored('silent', { status: 'SUSPECT' }),
+    scored('new', { status: 'JOINING' }),
+  ];
+  expect(reported(members, ['silent'])).toEqual({
+    cordoned: ['critical', 100],
     dead: ['critical', 1],
-    new: ['critical', 100],
+    new: ['passing', 100],
     silent: ['warning', 100],
     weak: ['passing', 21],
     well: ['passing', 100],
   });
 });
 
-test('a service that fell silent as a whole while a brake holds keeps its instances', () => {
-  const members = [memberOf('a'), memberOf('b'), memberOf('c', { service: 'other' })];
-  const braked = { tier: 'braked', weight: 0.9 };
-  expect(reported(members, { a: braked, b: braked })).toEqual({
-    a: ['passing', 90],
-    b: ['passing', 90],
+test.each<[string, Partial<MemberStatusView>]>([
+  ['fell silent while a brake holds', { status: 'SUSPECT' }],
+  ['was drained', { marks: ['draining'] }],
+])('a service that %s as a whole keeps its instances', (_name, state) => {
+  expect(reported([scored('a', state), scored('b', state), scored('c', { service: 'other' })], ['a', 'b'])).toEqual({
+    a: ['passing', 100],
+    b: ['passing', 100],
     c: ['passing', 100],
   });
 });
@@ -57,18 +62,25 @@ describe('a member that is out by the mark failing', () => {
   const detail = 'it fails the check database:\nrefused';
   const failing = { cause: 'check', detail, isOut: true, isTotal: true, sinceUnixMs: 1 };
   const out = memberOf('out', { status: 'DEGRADED', failing, httpUrl: 'http://10.0.0.2:80' });
-  const beside = (tier: string) =>
-    instancesOf([out, memberOf('peer'), memberOf('stranger', { service: 'till' })], ({ nodeId }) => ({
-      tier: { out: 'failing', peer: tier }[nodeId] ?? 'routable',
-      weight: 0.5,
-    }));
+  const peers = {
+    routable: {},
+    braked: { status: 'SUSPECT' },
+    failing: { status: 'DEGRADED', failing },
+    down: { status: 'DOWN' },
+  } as const;
+  const beside = (tier: keyof typeof peers) =>
+    instancesOf(
+      [out, scored('peer', peers[tier]), scored('stranger', { service: 'till' })],
+      [{ nodeIds: ['peer'] }],
+      () => 0.5,
+    );
 
   test.each([
     ['routable', 'critical'],
     ['braked', 'critical'],
     ['failing', 'passing'],
     ['down', 'passing'],
-  ])('beside a %s peer is %s', (tier, health) => expect(beside(tier)[0]?.health).toBe(health));
+  ] as const)('beside a %s peer is %s', (tier, health) => expect(beside(tier)[0]?.health).toBe(health));
 
   test('stays a target of Prometheus', () => {
     expect(targetGroups(beside('routable'))[0]).toMatchObject({
@@ -87,6 +99,7 @@ describe('a member that is out by the mark failing', () => {
 });
 
 test('a member that has never passed its checks does not pass, even as the only one', () => {
-  const members = [memberOf('new', { status: 'JOINING' })];
-  expect(reported(members, { new: { tier: 'failing', weight: 1 } })).toEqual({ new: ['critical', 100] });
+  const failing = { cause: 'check', detail: '', isOut: true, isTotal: true, sinceUnixMs: 1 };
+  const checked = {} as NonNullable<MemberStatusView['checked']>;
+  expect(reported([scored('new', { status: 'JOINING', failing, checked })])).toEqual({ new: ['critical', 100] });
 });

@@ -1,22 +1,13 @@
 /**
  * A member as other tools see it: a service address, whether it should get traffic, and how much.
  *
- * Health and weight derive from the routing rules, so that other tools choose as a gateway would.
+ * An instance passes when it takes requests, so that other tools choose as a gateway would.
  */
-import type { MemberStatusView } from '@muster/contracts';
+import type { Brake, MemberStatusView } from '@muster/contracts';
+import { takersOf, tierOf } from '@muster/membership';
 
 /** `warning`: silent under a brake, while another instance of its service is passing. */
 export type Health = 'passing' | 'warning' | 'critical';
-
-/** A member's routing tier and weight. */
-export interface RoutingStatus {
-  /** `routable`, `braked`, `failing`, or another tier, which gets no traffic; null if it never gets any. */
-  readonly tier: string | null;
-  /** Share of traffic in comparison to others. 0..1. */
-  readonly weight: number;
-  /** No coordinator can admit the member now, so it counts although it is JOINING. Default false. */
-  readonly skipsAdmission?: boolean;
-}
 
 export interface Address {
   /** Name or address, without the brackets of IPv6. */
@@ -34,45 +25,35 @@ export interface Instance {
   readonly weight: number;
 }
 
-/** Sorted by service and name, without members that have left, are excluded or lost their address. */
+/**
+ * Sorted by service and name, without members that have left, are excluded or lost their address. `weightOf` gives a
+ * member's share of traffic in comparison to others, 0..1.
+ */
 export function instancesOf(
   members: readonly MemberStatusView[],
-  routingOf: (member: MemberStatusView) => RoutingStatus,
+  brakes: readonly Pick<Brake, 'nodeIds'>[],
+  weightOf: (member: MemberStatusView) => number,
 ): readonly Instance[] {
-  const routed = members
-    .map((member) => ({ member, ...routingOf(member) }))
-    .filter(({ tier }) => tier !== null)
-    .toSorted((one, other) => compare(one.member.service, other.member.service) || compareIds(one, other));
-  const servicesWith = (is: (one: RoutedMember) => boolean): ReadonlySet<string> =>
-    new Set(routed.filter(is).map(({ member }) => member.service));
-  const others = { routable: servicesWith(isRoutable), braked: servicesWith(({ tier }) => tier === 'braked') };
-  return routed.map((one) => ({
-    member: one.member,
-    address: addressOf(one.member.httpUrl) ?? rpcAddressOf(one.member.tags['rpc-url']),
-    health: healthOf(one, others),
-    weight: Math.min(100, Math.max(1, Math.round(one.weight * 100))),
-  }));
+  const takers = new Set(takersOf(members, brakes));
+  const braked = new Set(brakes.flatMap(({ nodeIds }) => nodeIds));
+  const healthOf = (member: MemberStatusView): Health => {
+    if (takers.has(member) && !awaitsFirstCheck(member)) return 'passing';
+    return tierOf(member, braked.has(member.nodeId)) === 'braked' ? 'warning' : 'critical';
+  };
+  return members
+    .filter((member) => tierOf(member) !== null)
+    .toSorted((one, other) => compare(one.service, other.service) || compare(one.nodeId, other.nodeId))
+    .map((member) => ({
+      member,
+      address: addressOf(member.httpUrl) ?? rpcAddressOf(member.tags['rpc-url']),
+      health: healthOf(member),
+      weight: Math.min(100, Math.max(1, Math.round(weightOf(member) * 100))),
+    }));
 }
 
-interface RoutedMember extends RoutingStatus {
-  readonly member: MemberStatusView;
-}
-
-/** A gateway sends JOINING members some traffic. Other clients lack its retries, so they must wait. */
-const isAdmitted = ({ member, skipsAdmission = false }: RoutedMember): boolean =>
-  member.status !== 'JOINING' || skipsAdmission;
-const isRoutable = (one: RoutedMember): boolean => one.tier === 'routable' && isAdmitted(one);
-
-/** `others`: the services that have an instance in that tier. */
-function healthOf(one: RoutedMember, others: Readonly<Record<'routable' | 'braked', ReadonlySet<string>>>): Health {
-  if (isRoutable(one)) return 'passing';
-  const { service } = one.member;
-  const isServed = others.routable.has(service);
-  // If no instance is routable, a failure of detection is likelier than a failure of them all.
-  if (one.tier === 'braked') return isServed ? 'warning' : 'passing';
-  // If all fail, they share the cause, and their own answers tell callers more than an empty list.
-  return one.tier === 'failing' && isAdmitted(one) && !isServed && !others.braked.has(service) ? 'passing' : 'critical';
-}
+/** Consul's clients rely on a registration being critical until its check has passed: nothing shows yet that it runs. */
+const awaitsFirstCheck = ({ checked, status, failing }: MemberStatusView): boolean =>
+  checked !== undefined && status === 'JOINING' && failing?.isOut === true;
 
 /** As URLs are in the contract: `http` or `https`, a host, maybe a port and a path. */
 const URL_PARTS = /^(https?):\/\/(?:[^/?#@]*@)?(?:\[([^\]]+)\]|([^:/?#]+))(?::(\d+))?/i;
@@ -95,4 +76,3 @@ export const hostPort = ({ host, port }: Pick<Address, 'host' | 'port'>): string
   `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
 const compare = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
-const compareIds = (one: RoutedMember, other: RoutedMember): number => compare(one.member.nodeId, other.member.nodeId);

@@ -3,7 +3,7 @@
  * `evaluate` once a second. Nothing here is stored: an ejection lasts only while the leader repeats it.
  */
 import type { MemberRecord, OutlierMessage, Results } from '@muster/contracts';
-import { isServing } from '@muster/explain';
+import { isInRotation } from '@muster/membership';
 import { standsOut, type Tally } from './result-history.js';
 
 type Member = Pick<MemberRecord, 'nodeId' | 'incarnation' | 'service' | 'status' | 'marks' | 'failing'>;
@@ -72,7 +72,7 @@ export class OutlierEjection {
 
 function ofService(all: readonly Tracked[], nowMs: number): Ejection[] {
   const isFailing = ({ member, untilMs }: Tracked): boolean => member.failing !== undefined || nowMs < untilMs;
-  const healthy = all.filter((one) => isServing(one.member) && !isFailing(one) && one.totals?.isEjected !== true);
+  const healthy = all.filter((one) => isInRotation(one.member) && !isFailing(one) && one.totals?.isEjected !== true);
   const failing = all.filter((one) => !['DOWN', 'LEFT'].includes(one.member.status) && isFailing(one));
   // If most members fail, the cause is shared. This also readmits outliers when their peers die.
   const isShared = failing.length > healthy.length;

@@ -257,8 +257,11 @@ export const RECOVERED = { countMin: 20, shareBelow: 0.05 };
 export const EPISODE_QUIET_MS = 40_000;
 /** The health score leaves out `forgiven` failures of this window, and adds `assumed` successes. */
 export const SCORED_RESULTS = { windowMs: 10_000, forgiven: 2, assumed: 20 };
-/** Hysteresis of total failure: it begins at the failure share `from`, and ends below `until`. */
-export const TOTAL_SHARE = { from: 0.7, until: 0.4 };
+/**
+ * Hysteresis of total failure: it begins at the failure share `from`, and ends below `until`. Both are high,
+ * because a member that still serves one of its routes is not down.
+ */
+export const TOTAL_SHARE = { from: 0.9, until: 0.75 };
 /** Own results that confirm a gateway's report, and own successes without a failure that contradict it. Counts. */
 export const OWN_RESULTS = { confirmingFailed: 5, contradictingCount: 20 };
 /** How long the sums of results by service are used. Milliseconds. */

@@ -1,5 +1,5 @@
 import { MEMBER_MARKS, MEMBER_STATUSES, type MemberStatusView } from '@muster/contracts';
-import { briefly, isServing, type Listed, stateOf } from './brief.js';
+import { briefly, type Listed, stateOf } from './brief.js';
 
 const NOW = 1_795_218_053_000;
 const member = (more: Partial<Listed>): Listed => ({
@@ -189,9 +189,4 @@ test('a mark is told of one that runs; a fault comes first', () => {
   expect(stateOf({ status: 'DEGRADED', marks: ['draining'] })).toBe('out of rotation');
   expect(stateOf({ status: 'DOWN', marks: ['damped'] })).toBe('down');
   expect(stateOf({ status: 'SUSPECT', marks: ['cordoned'] })).toBe('suspected');
-});
-
-test('requests go to those that run and have no mark', () => {
-  expect(MEMBER_STATUSES.filter((status) => isServing({ status }))).toEqual(['JOINING', 'HEALTHY', 'DEGRADED']);
-  expect(isServing({ status: 'HEALTHY', marks: ['draining'] })).toBe(false);
 });

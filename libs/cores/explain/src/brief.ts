@@ -67,15 +67,6 @@ export function stateWord(
   return state === 'degraded' && member.failing !== undefined ? 'failing' : state;
 }
 
-/** Whether requests are sent to it. */
-export const isServing = ({
-  status,
-  marks = [],
-  failing,
-  excluded,
-}: Pick<Listed, 'status' | 'marks' | 'failing' | 'excluded'>): boolean =>
-  isRunning(status) && marks.length === 0 && excluded === undefined && failing?.isOut !== true;
-
 const isRunning = (status: MemberStatus): boolean =>
   status === 'HEALTHY' || status === 'DEGRADED' || status === 'JOINING';
 

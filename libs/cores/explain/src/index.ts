@@ -16,7 +16,7 @@ export {
   formatZone,
 } from './format.js';
 export { exclusionGroupsOf } from './exclusion-groups.js';
-export { briefly, isServing, type State, stateOf, STATES, stateWord } from './brief.js';
+export { briefly, type State, stateOf, STATES, stateWord } from './brief.js';
 export {
   causeOf,
   EVIDENCE_LABELS,
@@ -77,6 +77,7 @@ export {
   formatServiceState,
   hasKey,
   type ShownService,
+  formatTaking,
   withProblems,
 } from './problem-lookup.js';
 export { problemMarkdown, formatReturns } from './problem-markdown.js';

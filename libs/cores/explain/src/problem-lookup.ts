@@ -1,6 +1,6 @@
 /** Which problem a key leads to, and what open problems say about a service. */
 import type { Affected, ClusterProblems, MemberRecord, Problem, ServiceStatus } from '@muster/contracts';
-import { isServing } from './brief.js';
+import { isInRotation } from '@muster/membership';
 import { plain } from './format.js';
 
 export const affectedIn = ({ affected }: Problem, key: string): Affected | undefined =>
@@ -51,6 +51,10 @@ export interface ShownService extends ServiceStatus {
 export const formatServiceState = (state: ServiceStatus['state']): string =>
   state === 'impaired' ? 'degraded' : state;
 
+/** How many members take requests, as in `2 of 3`. A member that is leaving may be the last to take them. */
+export const formatTaking = ({ servingCount, takingCount = servingCount, expectedCount }: ServiceStatus): string =>
+  `${takingCount} of ${Math.max(takingCount, expectedCount)}`;
+
 type Running = Pick<MemberRecord, 'service' | 'status' | 'marks' | 'failing' | 'excluded'>;
 
 /**
@@ -97,11 +101,10 @@ function asVictim(
 ): ShownService {
   const after = (effect: string): string => plain(effect === '' ? title : `${effect} (${title})`);
   const own = members.filter((member) => member.service === service.name);
-  if (service.state !== 'serving' && !own.some(isServing)) return { ...service, reason: after(service.reason) };
+  if (service.state !== 'serving' && !own.some(isInRotation)) return { ...service, reason: after(service.reason) };
   const trouble = kind === 'back' ? 'recovering' : 'affected';
   return {
     ...service,
-    ...(own.length > 0 && { servingCount: own.filter(isServing).length }),
     trouble,
     reason: after(affected.effect || affected.evidence),
   };

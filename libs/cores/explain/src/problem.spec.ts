@@ -97,18 +97,15 @@ test('a lost majority is found although each coordinator has its own opening tim
 });
 
 test.each([
-  ['DEGRADED', 'affected', 1],
-  ['DOWN', undefined, 0],
-] as const)(
-  'the cause comes first and is failing, and a caller whose member is %s is %s',
-  (status, trouble, servingCount) => {
-    const services = [
-      { name: 'web', state: 'down', faultyCount: 1, servingCount: 0, reason: 'it fails' },
-      { name: 'orders', state: 'impaired', faultyCount: 1 },
-    ] as ServiceStatus[];
-    const ofOrders = { ...problem, key: 'service/orders', service: 'orders', affected: [hit('web', 'service/orders')] };
-    const [cause, caller] = withProblems(services, [ofOrders], [{ service: 'web', status, marks: [] }]);
-    expect(cause).toMatchObject({ name: 'orders', trouble: 'failing', isCause: true });
-    expect([caller?.trouble, caller?.servingCount]).toEqual([trouble, servingCount]);
-  },
-);
+  ['DEGRADED', 'affected'],
+  ['DOWN', undefined],
+] as const)('the cause comes first and is failing, and a caller whose member is %s is %s', (status, trouble) => {
+  const services = [
+    { name: 'web', state: 'down', faultyCount: 1, servingCount: 0, reason: 'it fails' },
+    { name: 'orders', state: 'impaired', faultyCount: 1 },
+  ] as ServiceStatus[];
+  const ofOrders = { ...problem, key: 'service/orders', service: 'orders', affected: [hit('web', 'service/orders')] };
+  const [cause, caller] = withProblems(services, [ofOrders], [{ service: 'web', status, marks: [] }]);
+  expect(cause).toMatchObject({ name: 'orders', trouble: 'failing', isCause: true });
+  expect(caller?.trouble).toBe(trouble);
+});

@@ -1,8 +1,8 @@
 /** Turns the changes of members into spans of time with one condition each. */
-import type { Condition, MemberChange, MemberStatus, Period } from '@muster/contracts';
-import { conditionOf } from '@muster/membership';
+import type { Condition, MemberChange, MemberRecord, MemberStatus, Period } from '@muster/contracts';
+import { conditionOf, type PossibleTaker } from '@muster/membership';
 
-export interface StoredChange extends MemberChange {
+export interface StoredChange extends Omit<MemberChange, 'excluded'> {
   /** The group of coordinators that agreed on it. */
   readonly source: string;
   readonly incarnation: number;
@@ -11,6 +11,10 @@ export interface StoredChange extends MemberChange {
   readonly ordinal: number;
   /** Copied from the current state because its event is missing. What led up to it is unknown. */
   readonly isSnapshot: boolean;
+  /** The other fields of its record that decide whether it takes requests. Absent for the usual member. */
+  readonly standing?:
+    | Partial<Pick<MemberRecord, 'excluded' | 'isReplaced' | 'addressTakenBy' | 'httpUrl' | 'tags'>>
+    | undefined;
 }
 
 export interface Span extends Period {
@@ -27,6 +31,31 @@ export function memberSpans(changes: readonly StoredChange[]): Span[] {
 
 export const isGone = (status: MemberStatus): boolean => status === 'DOWN' || status === 'LEFT';
 
+export const takerIn = ({ nodeId, to: status, marks, failing, standing }: StoredChange): PossibleTaker => ({
+  nodeId,
+  status,
+  marks,
+  failing,
+  ...standing,
+});
+
+/** The stored reasons with which the coordinators of every release remove a member. */
+const FORGOTTEN = /^(?:forgotten\b|(?:DOWN|LEFT) for long$)/;
+
+/** True if the member was removed from the cluster. A removal that has no event is stored as a snapshot. */
+export const isForgetting = ({ from, to, isSnapshot, reason }: StoredChange): boolean =>
+  isGone(to) && (isSnapshot ? reason === NO_LONGER_A_MEMBER : from === to && FORGOTTEN.test(reason));
+
+/** The reason of the snapshot that stands in for the removal of a member. */
+export const NO_LONGER_A_MEMBER = 'no longer a member';
+
+/** Nothing is expected of a member that is excluded, replaced or forgotten, so its outage ends there. */
+function conditionAfter(change: StoredChange): Condition {
+  const { to: status, marks, failing, standing } = change;
+  if (standing?.excluded !== undefined || standing?.isReplaced === true || isForgetting(change)) return 'off';
+  return conditionOf({ status, marks, failing });
+}
+
 /** The log gives the order, since the clocks of two leaders may differ. No change begins later than its successor. */
 function spansOfChain(chain: StoredChange[]): Span[] {
   chain.sort(
@@ -37,8 +66,7 @@ function spansOfChain(chain: StoredChange[]): Span[] {
   let next: StoredChange | undefined;
   for (const change of chain) {
     const fromUnixMs = Math.min(change.atUnixMs, toUnixMs);
-    const { to: status, marks, failing } = change;
-    const condition = next === undefined || follows(next, change) ? conditionOf({ status, marks, failing }) : 'unknown';
+    const condition = next === undefined || follows(next, change) ? conditionAfter(change) : 'unknown';
     // A restart that was faster than its detection is an outage without a length.
     if (next !== undefined && isSuddenRestart(next, change))
       spans.push({ fromUnixMs: toUnixMs, toUnixMs, condition: 'down', change: next });
@@ -53,7 +81,7 @@ function spansOfChain(chain: StoredChange[]): Span[] {
 
 /** False if changes between the two must be missing. */
 function follows(next: StoredChange, before: StoredChange): boolean {
-  if (next.isSnapshot) return false;
+  if (next.isSnapshot) return isForgetting(next) && isGone(before.to);
   if (next.from === null) return isGone(before.to);
   return next.from === before.to && (next.incarnation === before.incarnation || next.to === 'JOINING');
 }

@@ -1,6 +1,6 @@
 import type { MemberStatus } from '@muster/contracts';
 import fc from 'fast-check';
-import type { StoredChange } from './member-spans.js';
+import { NO_LONGER_A_MEMBER, type StoredChange } from './member-spans.js';
 import { memberHistory, membersAt, serviceHistory, servicesHistory, type StoredHistory } from './reports.js';
 
 const MINUTE = 60_000;
@@ -39,6 +39,26 @@ const figures = ({ upMs, downMs, offMs, unknownMs, failureCount }: ReturnType<ty
     .join(', ');
 const UP: Step = [0, 'HEALTHY'];
 
+describe('who takes requests', () => {
+  const DRAINED: Step = [40, 'HEALTHY', { marks: ['draining'] }];
+  const STAGING = { standing: { excluded: { cause: 'environment', detail: 'it names staging' } } };
+  const REMOVED = { from: null, isSnapshot: true, reason: NO_LONGER_A_MEMBER };
+  // oxfmt-ignore
+  test.each<[string, Step[], Step[], string, string]>([
+    ['an excluded member hides no outage', [[0, 'HEALTHY', STAGING]], [UP, [30, 'DOWN']], 'up 30, down 70, failures 1', 'off 100'],
+    ['drained members go on serving if all are', [UP, DRAINED], [UP, [60, 'HEALTHY', { marks: ['draining'] }]], 'up 100', 'up 80, off 20'],
+    ['nobody falls back on a drained worker', [UP, [40, 'HEALTHY', { marks: ['draining'], standing: { httpUrl: null } }]], [], 'up 40, down 60, failures 1', 'up 40, off 60'],
+    ['an outage ends when its member is forgotten', [UP, [10, 'DOWN'], [30, 'DOWN', { reason: 'forgotten by ada' }]], [UP, [5, 'LEFT']], 'up 10, down 20, off 70, failures 1', 'up 10, down 20, off 70, failures 1'],
+    ['an outage ends when its member is removed without an event', [UP, [10, 'DOWN'], [30, 'LEFT', REMOVED]], [], 'up 10, down 20, off 70, failures 1', 'up 10, down 20, off 70, failures 1'],
+    ['a service stays down while another dead member is listed', [UP, [10, 'DOWN'], [30, 'LEFT', REMOVED]], [UP, [10, 'DOWN']], 'up 10, down 90, failures 1', 'up 10, down 20, off 70, failures 1'],
+    ['the outage of a replaced member ends', [UP, [10, 'DOWN'], [30, 'DOWN', { standing: { isReplaced: true } }]], [[20, 'JOINING']], 'up 90, down 10, failures 1', 'up 10, down 20, off 70, failures 1'],
+  ])('%s', (_name, first, second, ofService, ofFirst) => {
+    const history = stored([...life('a', ...first), ...life('b', ...second)]);
+    expect(figures(serviceHistory('billing', history, query()))).toBe(ofService);
+    expect(figures(memberHistory('a', history, query()))).toBe(ofFirst);
+  });
+});
+
 describe('a member', () => {
   // oxfmt-ignore
   test.each<[string, Step[], string]>([
@@ -56,7 +76,7 @@ describe('a member', () => {
     ['follows the log when a clock goes back', [UP, [20, 'SUSPECT'], [19, 'HEALTHY']], 'up 100, failures 1'],
     ['recovers after a change dated years ahead', [UP, [9e6, 'SUSPECT'], [19, 'HEALTHY']], 'up 100, failures 1'],
   ])('%s', (_, steps, expected) => {
-    expect(figures(memberHistory('a', stored(life('a', ...steps)), query()))).toBe(expected);
+    expect(figures(memberHistory('a', stored([...life('a', ...steps), ...life('peer', UP)]), query()))).toBe(expected);
   });
 
   test('has means over the outages of the period, and lists them with their causes', () => {

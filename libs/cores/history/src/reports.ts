@@ -10,8 +10,8 @@ import type {
 } from '@muster/contracts';
 import { availabilityOf, byName, worstFirst } from './availability.js';
 import { contains, coverageOf, overlapOf, type SeenTerm } from './coverage.js';
-import { isGone, memberSpans, type Span, type StoredChange } from './member-spans.js';
-import { serviceSpans } from './service-spans.js';
+import { isForgetting, isGone, memberSpans, type Span, type StoredChange } from './member-spans.js';
+import { serviceSpans, withLastResort } from './service-spans.js';
 import { isIn, timelineOf } from './timeline.js';
 
 export interface StoredHistory {
@@ -37,7 +37,7 @@ export function servicesHistory(stored: StoredHistory, query: HistoryQuery): Ser
     .filter(([, spans]) => isListed(spans, coverage))
     .map(([name, spans]) => ({
       ...availabilityOf(name, timelineOf(serviceSpans(spans), coverage, query), query, query.stepCount),
-      memberFailureCount: membersOf(spans, coverage, { ...query, stepCount: 0 }).reduce(
+      memberFailureCount: membersOf(withLastResort(spans), coverage, { ...query, stepCount: 0 }).reduce(
         (sum, one) => sum + one.failureCount,
         0,
       ),
@@ -50,9 +50,10 @@ export function serviceHistory(name: string, stored: StoredHistory, query: Histo
   const spans = memberSpans(stored.changes).filter(({ change }) => change.service === name);
   const changes = stored.changes.filter(({ service }) => service === name);
   // Steps are computed only for the members that are returned.
-  const all = membersOf(spans, coverage, { ...query, stepCount: 0 }).sort(worstFirst);
+  const ofMembers = withLastResort(spans);
+  const all = membersOf(ofMembers, coverage, { ...query, stepCount: 0 }).sort(worstFirst);
   const shown = new Set(all.slice(0, query.limit).map((member) => member.name));
-  const ofShown = spans.filter(({ change }) => shown.has(change.nodeId));
+  const ofShown = ofMembers.filter(({ change }) => shown.has(change.nodeId));
   return {
     ...historyOf(name, serviceSpans(spans), { ...stored, changes }, query),
     members: membersOf(ofShown, coverage, query).sort(worstFirst),
@@ -60,9 +61,11 @@ export function serviceHistory(name: string, stored: StoredHistory, query: Histo
   };
 }
 
+/** `stored` needs the changes of the member's peers only if the member has had a mark. */
 export function memberHistory(name: string, stored: StoredHistory, query: HistoryQuery): MemberHistory {
   const changes = stored.changes.filter(({ nodeId }) => nodeId === name);
-  return historyOf(name, memberSpans(changes), { ...stored, changes }, query);
+  const spans = withLastResort(memberSpans(stored.changes)).filter(({ change }) => change.nodeId === name);
+  return historyOf(name, spans, { ...stored, changes }, query);
 }
 
 export function membersAt(stored: StoredHistory, atUnixMs: number): MembersAt {
@@ -71,7 +74,7 @@ export function membersAt(stored: StoredHistory, atUnixMs: number): MembersAt {
     { ...stored, nowUnixMs: stored.nowUnixMs + 1 },
     { fromUnixMs: atUnixMs, toUnixMs: atUnixMs + 1 },
   );
-  const members = memberSpans(stored.changes)
+  const members = withLastResort(memberSpans(stored.changes))
     .filter((span) => contains(span, atUnixMs) && isListed([span], coverage))
     .map(({ condition, change }) => ({
       nodeId: change.nodeId,
@@ -114,7 +117,11 @@ const knownParts = ({ terms, keptFromUnixMs, nowUnixMs }: StoredHistory, period:
 
 /** Whether any of the spans shows a member of the cluster at a known time. */
 const isListed = (spans: readonly Span[], coverage: readonly SeenTerm[]): boolean =>
-  spans.some((span) => coverage.some((known) => span.change.source === known.source && isIn(known, listedPart(span))));
+  spans.some(
+    (span) =>
+      !(span.condition === 'off' && isForgetting(span.change)) &&
+      coverage.some((known) => span.change.source === known.source && isIn(known, listedPart(span))),
+  );
 
 function listedPart(span: Span): Period {
   const { fromUnixMs, toUnixMs, condition, change } = span;
@@ -122,6 +129,29 @@ function listedPart(span: Span): Period {
   return { fromUnixMs, toUnixMs: change.to === 'DOWN' ? Math.min(toUnixMs, fromUnixMs + LISTED_DOWN_MS) : fromUnixMs };
 }
 
-function publicPart({ atUnixMs, nodeId, service, zone, from, to, marks, failing, reason }: StoredChange): MemberChange {
-  return { atUnixMs, nodeId, service, zone, from, to, marks, ...(failing === undefined ? {} : { failing }), reason };
+function publicPart({
+  atUnixMs,
+  nodeId,
+  service,
+  zone,
+  from,
+  to,
+  marks,
+  failing,
+  standing,
+  reason,
+}: StoredChange): MemberChange {
+  const excluded = standing?.excluded;
+  return {
+    atUnixMs,
+    nodeId,
+    service,
+    zone,
+    from,
+    to,
+    marks,
+    ...(failing === undefined ? {} : { failing }),
+    ...(excluded && { excluded }),
+    reason,
+  };
 }

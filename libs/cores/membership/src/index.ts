@@ -39,6 +39,7 @@ export { haveAllLeft, settleAfterRestart } from './restart.js';
 export { type MembershipRules, membershipRules, type MembershipSettings, rulesIn } from './rules.js';
 export { conditionOf, roleOf } from './service-role.js';
 export { isStopped, servicesOf } from './service-status.js';
+export * from './service-takers.js';
 export { type MembershipSnapshot } from './snapshot.js';
 export { fnv1a } from './hash.js';
 export { environmentIn, namespaceIn, programIn, releaseIn } from './origin.js';

@@ -368,7 +368,7 @@ export class Membership {
 
   /** Sets or removes a member, and returns what that does to the state of services. */
   private store(nodeId: string, member: Member | undefined): OfServices {
-    const services = this.services.replace(this.members.get(nodeId)?.record, member?.record);
+    const services = this.services.replace(this.members.get(nodeId)?.record, member?.record, this.version);
     this.addresses.replace(this.members.get(nodeId), member);
     if (member === undefined) this.members.delete(nodeId);
     else this.members.set(nodeId, member);

@@ -1,6 +1,7 @@
 /** The reason for the state of a service, for people. */
 import { isGone } from './member.js';
-import { roleOf, type ServiceMember } from './service-role.js';
+import type { Role, ServiceMember } from './service-role.js';
+import { isInRotation } from './service-takers.js';
 
 export interface ServiceFacts {
   readonly members: readonly ServiceMember[];
@@ -9,6 +10,8 @@ export interface ServiceFacts {
   readonly expectedCount: number;
   readonly servingCount: number;
 }
+
+type WithRole = readonly [ServiceMember, Role];
 
 /** The limit of the schema. Characters. */
 const LENGTH_MAX = 512;
@@ -30,6 +33,10 @@ export function serviceReason({ members, faulty, expectedCount, servingCount }: 
       ? 'its members have shut down'
       : 'its members were taken out of service';
   if (faulty.length === 0) {
+    if (!members.some(isInRotation))
+      return expectedCount === 1
+        ? 'a drained or cordoned member takes its requests, because no other can'
+        : `${expectedCount} drained or cordoned members take its requests, because no other can`;
     if (servingCount < expectedCount) return `${servingCount} of ${expectedCount} members serve; the rest are starting`;
     return expectedCount === 1 ? 'its only member serves' : `${allOf(expectedCount)} serve`;
   }
@@ -41,9 +48,8 @@ export function serviceReason({ members, faulty, expectedCount, servingCount }: 
 }
 
 /** Members that do not serve come first. Ties go by node id, without a locale, so that all replicas agree. */
-export function worstFirst(one: ServiceMember, other: ServiceMember): number {
-  const rank = (member: ServiceMember): number => (roleOf(member) === 'failed' ? 0 : 1);
-  return rank(one) - rank(other) || (one.nodeId < other.nodeId ? -1 : 1);
+export function worstFirst([one, role]: WithRole, [other, otherRole]: WithRole): number {
+  return Number(otherRole === 'failed') - Number(role === 'failed') || (one.nodeId < other.nodeId ? -1 : 1);
 }
 
 /** Members with the same cause share a clause. Failed checks are told apart by their names. */
@@ -53,8 +59,9 @@ function causeOf(member: ServiceMember): string {
 }
 
 /** What follows "is" or "are"; null if the mark `failing` says it better. */
-function conditionText({ status, marks = [], failing }: ServiceMember): string | null {
+function conditionText({ status, marks = [], failing, excluded }: ServiceMember): string | null {
   if (status === 'DOWN' || status === 'SUSPECT') return status;
+  if (excluded !== undefined) return `excluded by Muster (${excluded.cause})`;
   if (marks.includes('damped')) return 'damped after repeated failures';
   return failing === undefined ? status : null;
 }

@@ -13,6 +13,8 @@ const failing = (fault: Fault): Partial<ServiceMember> & { failing: Failing } =>
   failing: { ...fault, sinceUnixMs: T0 },
 });
 
+const URL = 'http://10.0.0.1:80';
+
 type Given = MemberStatus | Partial<ServiceMember>;
 const membersOf = (given: readonly Given[]): ServiceMember[] =>
   given.map((one, at) => ({
@@ -39,7 +41,19 @@ test.each<[string, Given[], string]>([
   ['causes differ', [failing(ERRORS), 'DOWN', 'DOWN'], 'impaired: n2 and n3 are DOWN; n1: it answered 31 % with 500'],
   ['all fail a check', Array(3).fill(failing(CHECK)), 'down: all 3 members fail the check database: refused'],
   ['all have left', ['LEFT', 'LEAVING'], 'down: its members have shut down'],
-  ['all are cordoned', [{ marks: ['cordoned'] }], 'down: its members were taken out of service'],
+  [
+    'all are cordoned',
+    [{ marks: ['cordoned'], httpUrl: URL }],
+    'serving: a drained or cordoned member takes its requests, because no other can',
+  ],
+  ['all workers are cordoned', [{ marks: ['cordoned'], httpUrl: null }], 'down: its members were taken out of service'],
+  ['the only one is damped', [{ marks: ['damped'], httpUrl: URL }], 'impaired: n1 is damped after repeated failures'],
+  [
+    'the only one lacks its token',
+    [{ excluded: { cause: 'token', detail: '' } }],
+    'down: n1 is excluded by Muster (token)',
+  ],
+  ['only a staging copy runs', ['DOWN', { excluded: { cause: 'environment', detail: '' } }], 'down: n1 is DOWN'],
 ])('a service says its state and the reason, in any order of members, when %s', (_name, given, expected) => {
   const services = servicesOf(membersOf(given));
   expect(services.map(({ state, reason }) => `${state}: ${reason}`)).toEqual([expected]);

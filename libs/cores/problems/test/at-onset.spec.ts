@@ -46,7 +46,15 @@ class Shop extends World {
       reports: this.reports.view(nowUnixMs),
     };
     const expected = facts.members.filter(({ status }) => status !== 'LEFT');
-    const service = { name: 'shop', key: 'service/shop', all: facts.members, expected, servingCount: 2, needed: null };
+    const service = {
+      name: 'shop',
+      key: 'service/shop',
+      all: facts.members,
+      expected,
+      serving: expected,
+      servingCount: 2,
+      needed: null,
+    };
     return formatChangesAtOnset(service, sinceUnixMs, { facts });
   }
 }

@@ -4,7 +4,8 @@
  */
 import type { EvidenceKind } from '@muster/contracts';
 import { nameUncounted } from '@muster/counting';
-import { formatNames, isServing, plain } from '@muster/explain';
+import { formatNames, plain } from '@muster/explain';
+import { takersOf } from '@muster/membership';
 import {
   buildDependencyKey,
   isUncountedWork,
@@ -46,8 +47,8 @@ const listPlainTcpUrls = (member: Member, reports: ReportsView): string[] =>
 export function describeDependencyGaps(key: string, members: readonly Member[], reports: ReportsView): string[] {
   const usesUnknownDriver = (member: Member): boolean =>
     listPlainTcpUrls(member, reports).some((url) => buildDependencyKey(url) === key);
-  const services = members
-    .filter((member) => isServing(member) && usesUnknownDriver(member))
+  const services = takersOf(members)
+    .filter(usesUnknownDriver)
     .map(({ service }) => service);
   return describeIfAny(
     services,
@@ -70,9 +71,7 @@ function describeDeclaredGaps(members: readonly Member[], reports: ReportsView):
 
 /** Says which work is missing from all figures of a service. Returns undefined if its members know of none. */
 export function describeUncountedWork(members: readonly Member[], reports: ReportsView): string | undefined {
-  const uncounted = members
-    .filter(isServing)
-    .flatMap((member) => reports.findReport(member)?.observation.uncounted ?? []);
+  const uncounted = takersOf(members).flatMap((member) => reports.findReport(member)?.observation.uncounted ?? []);
   const phrases = [...new Set(uncounted.map((work) => plain(nameUncounted(work))))].slice(0, UNCOUNTED_SHOWN_MAX);
   const caught = reports.baselines.get(members[0]?.service ?? '')?.errors.listCaught(reports.nowMs) ?? [];
   if (caught.some(({ of, isEstablished }) => isEstablished && isUncountedWork(of)))
@@ -95,7 +94,7 @@ export function describeServiceGaps(
   reports: ReportsView,
   routes: ReadonlyMap<string, RouteFigures>,
 ): string[] {
-  const members = serviceMembers.filter(isServing);
+  const members = takersOf(serviceMembers);
   const listRoutes = (isMatch: (route: RouteFigures) => boolean): string[] =>
     [...routes].filter(([, route]) => isMatch(route)).map(([name]) => name);
   const membersWithoutTimes = members.filter((member) => reports.findReport(member)?.durations === undefined);

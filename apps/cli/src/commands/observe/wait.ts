@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterStatus } from '@muster/contracts';
 import { formatDuration } from '@muster/explain';
+import { isInRotation } from '@muster/membership';
 import { readStatus } from '../../cluster-client/cluster-client.js';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
@@ -66,7 +67,7 @@ export function whyNotWell(
       status !== 'LEAVING' &&
       !marks.some((mark) => mark !== 'damped'),
   );
-  const well = members.filter(({ status, marks, excluded }) => status === 'HEALTHY' && marks.length === 0 && !excluded);
+  const well = members.filter((member) => member.status === 'HEALTHY' && isInRotation(member));
   const wanted = count ?? 1;
   for (const service of services) {
     const { length } = well.filter((one) => one.service === service);

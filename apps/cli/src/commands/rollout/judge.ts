@@ -1,6 +1,6 @@
 /** Decides from the state of the cluster whether a rollout may continue. Pure. */
 import type { ClusterStatus, MemberStatusView, RaftStatus } from '@muster/contracts';
-import { countVoters } from '@muster/membership';
+import { countVoters, isInRotation } from '@muster/membership';
 
 export type Observation = Pick<ClusterStatus, 'hasQuorum' | 'membership'>;
 
@@ -21,8 +21,8 @@ const FAILURES_MIN = 5;
 const FAILURES_BEYOND = 0.01;
 
 const isAbsent = ({ status }: MemberStatusView): boolean => status === 'DOWN' || status === 'SUSPECT';
-const isServing = ({ status, marks, excluded }: MemberStatusView): boolean =>
-  (status === 'HEALTHY' || status === 'DEGRADED') && marks.length === 0 && excluded === undefined;
+/** A member that is JOINING gets too small a share to take over. */
+const canTakeOver = (member: MemberStatusView): boolean => isInRotation(member) && member.status !== 'JOINING';
 
 /** Members other than `own` that have become SUSPECT or DOWN since `before`. */
 export function newlyMissed(before: Observation, now: Observation, own: string | null): readonly MemberStatusView[] {
@@ -36,7 +36,7 @@ export function newlyMissed(before: Observation, now: Observation, own: string |
 export function whyNobodyTakesOver({ membership }: Observation, own: string): string | null {
   const service = membership[own]?.service;
   const others = Object.values(membership).filter((one) => one.service === service && one.nodeId !== own);
-  if (others.some(isServing)) return null;
+  if (others.some(canTakeOver)) return null;
   const states = others.map(({ nodeId, status, marks }) => `${nodeId} is ${[status, ...marks].join(', ')}`);
   return `no member could take over from ${own}: ${states.join(', ')}`;
 }

@@ -88,9 +88,9 @@ test('services names member and cause, lists the worst first, and ends with 4', 
   const url = await clusterThatSays(status(true, other, member('a', 'HEALTHY'), FAILING));
   const { code, out } = await muster('services', '--url', url);
   expect(out.split('\n')).toEqual([
-    'SERVICE  STATE     SERVING  REASON',
-    'node     degraded   1 of 2  b fails the check db: refused',
-    'mail     serving    1 of 1  its only member serves',
+    'SERVICE  STATE     TAKE REQUESTS  REASON',
+    'node     degraded         1 of 2  b fails the check db: refused',
+    'mail     serving          1 of 1  its only member serves',
     '',
   ]);
   expect(code).toBe(EXIT.unhealthy);

@@ -1,6 +1,14 @@
 /** `muster services`: whether each service is serving, degraded or down, and why. */
 import type { ClusterServices, JobStatus } from '@muster/contracts';
-import { formatCount, formatNames, formatServiceReason, plain, type ShownService, withProblems } from '@muster/explain';
+import {
+  formatCount,
+  formatNames,
+  formatServiceReason,
+  formatTaking,
+  plain,
+  type ShownService,
+  withProblems,
+} from '@muster/explain';
 import { isStopped, servicesOf } from '@muster/membership';
 import { readStatus } from '../../cluster-client/cluster-client.js';
 import { readDependencies } from '../../cluster-client/dependencies-client.js';
@@ -22,7 +30,7 @@ export async function runServices(context: CliContext, options: ClusterOptions):
   const { status, url } = await readStatus(urlsFor(context, options), token);
   const { dependencies, jobServices } = await readDependencies(url, token);
   const members = Object.values(status.membership);
-  const services = servicesOf(members);
+  const services = servicesOf(members, status.brakes);
   const answer: ClusterServices = { hasQuorum: status.hasQuorum, services };
   if (options.json)
     context.terminal.print(
@@ -64,13 +72,13 @@ function print(
       : isStopped(service)
         ? colours.dim(service.state)
         : paintServiceState(colours, service.state),
-    `${service.servingCount} of ${service.expectedCount}`,
+    formatTaking(service),
     service.faultyCount === 0 && service.trouble === undefined
       ? colours.dim(service.reason)
       : formatServiceReason(service.reason),
   ];
   const [titles = '', ...lines] = layOutTable(
-    [{ title: 'SERVICE' }, { title: 'STATE' }, { title: 'SERVING', align: 'right' }, { title: 'REASON' }],
+    [{ title: 'SERVICE' }, { title: 'STATE' }, { title: 'TAKE REQUESTS', align: 'right' }, { title: 'REASON' }],
     [...services.map(rowOf), ...jobServices.map((service) => rowOfJobs(terminal, service))],
   );
   terminal.print(colours.dim(titles));

@@ -34,7 +34,7 @@ export async function explainService(context: CliContext, name: string, options:
     (one) => concerns(one, name) || one.nodeIds.some((id) => ids.includes(id)),
   );
   if (members.length + problems.length === 0) return false;
-  const services = servicesOf(members);
+  const services = servicesOf(members, status.brakes);
   const minutes = minutesOfInterest(problems, context.nowUnixMs());
   const performance = await readPerformance(url, token, `service/${name}`, minutes);
   if (options.json) {

@@ -3,7 +3,7 @@ import type { OperatorResult } from '@muster/contracts';
 import { formatNames } from '@muster/explain';
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import { act, type Outcome, useAction } from '../../data/actions.js';
-import { useLacksQuorum, useLink, useMembers } from '../../data/hooks.js';
+import { useLacksQuorum, useLink, useMembers, useTakers } from '../../data/hooks.js';
 import { useSession } from '../../data/session.js';
 import { Button, Field } from '../../parts/button.js';
 import { OutcomeLine } from '../../parts/outcome.js';
@@ -96,6 +96,7 @@ interface ResultProps {
 /** Follows the live view, so it stays true. It takes the focus, so that keyboard users continue at the result. */
 function Result({ of, onUndo }: ResultProps): ReactNode {
   const live = new Map(useMembers().map((member) => [member.nodeId, member]));
+  const takers = useTakers();
   const isLive = useLink().state === 'open';
   const line = useRef<HTMLParagraphElement>(null);
   useEffect(() => of && line.current?.focus(), [of]);
@@ -112,7 +113,10 @@ function Result({ of, onUndo }: ResultProps): ReactNode {
         <OutcomeLine key={key} of={alike[0]?.outcome} names={namesOf(alike.map(({ before }) => before))} />
       ))}
       <p role="status" className={styles.done} ref={line} tabIndex={-1}>
-        {describePresent(known.map(([{ before }, now]) => [before.nodeId, now]))}
+        {describePresent(
+          known.map(([{ before }, now]) => [before.nodeId, now]),
+          takers,
+        )}
         {undo.length > 0 && (
           <>
             {' '}

@@ -34,10 +34,20 @@ test('an action that was refused, or that somebody else was quicker with, has no
 
 test('the result names every member with its present state', () =>
   expect(
-    describePresent([
-      ['a', member(['draining'])],
-      ['b', member([], 'DOWN')],
-      ['c', member(['draining'])],
-      ['d', undefined],
-    ]),
+    describePresent(
+      [
+        ['a', member(['draining'])],
+        ['b', member([], 'DOWN')],
+        ['c', member(['draining'])],
+        ['d', undefined],
+      ],
+      new Set(),
+    ),
   ).toBe('a and c are drained. b is down. d is no longer listed.'));
+
+test('the result says so if a drained member still takes requests', () => {
+  const drained = member(['draining']);
+  expect(describePresent([['a', drained]], new Set([drained.nodeId]))).toBe(
+    'a is drained, but takes requests because no other member can.',
+  );
+});

@@ -1,6 +1,7 @@
 /** What became of an action on a member, and how to take it back. Pure. */
 import type { MemberMark, OperatorAction, OperatorResult } from '@muster/contracts';
-import { formatNames, isServing, stateWord } from '@muster/explain';
+import { formatNames, stateWord } from '@muster/explain';
+import { isInRotation } from '@muster/membership';
 import type { Outcome } from '../../data/actions.js';
 import type { Member } from '../../live/brief-message.js';
 
@@ -48,20 +49,28 @@ export function undoStepsOf({ before, action, outcome }: Attempt, now: Marked | 
 }
 
 /** What follows the name of one member, or those of several. */
-function presentOf(member: Marked | undefined): readonly [one: string, many: string] {
+function presentOf(member: Marked | undefined, takers: ReadonlySet<string>): readonly [one: string, many: string] {
   if (member === undefined) return ['is no longer listed', 'are no longer listed'];
-  if (isServing(member)) return ['takes requests', 'take requests'];
+  if (isInRotation(member)) return ['takes requests', 'take requests'];
   if (member.status === 'LEFT' && marksOf(member).length === 0) return ['has left', 'have left'];
   const word = member.status === 'LEFT' ? 'out of rotation' : stateWord(member);
   const marks = marksOf(member).map((mark) => (mark === 'draining' ? 'drained' : mark));
   const words = formatNames(word === 'out of rotation' && marks.length > 0 ? marks : [word, ...marks]);
-  return [`is ${words}`, `are ${words}`];
+  return takers.has(member.nodeId)
+    ? [
+        `is ${words}, but takes requests because no other member can`,
+        `are ${words}, but take requests because no other member can`,
+      ]
+    : [`is ${words}`, `are ${words}`];
 }
 
 /** Names every member, as in `a and b are drained. c is down.` */
-export function describePresent(members: readonly (readonly [nodeId: string, now: Marked | undefined])[]): string {
-  return Array.from(Map.groupBy(members, ([, now]) => presentOf(now)[0]).values(), (alike) => {
+export function describePresent(
+  members: readonly (readonly [nodeId: string, now: Marked | undefined])[],
+  takers: ReadonlySet<string>,
+): string {
+  return Array.from(Map.groupBy(members, ([, now]) => presentOf(now, takers)[0]).values(), (alike) => {
     const names = alike.map(([nodeId]) => nodeId);
-    return `${formatNames(names, names.length)} ${presentOf(alike[0]?.[1])[names.length === 1 ? 0 : 1]}.`;
+    return `${formatNames(names, names.length)} ${presentOf(alike[0]?.[1], takers)[names.length === 1 ? 0 : 1]}.`;
   }).join(' ');
 }

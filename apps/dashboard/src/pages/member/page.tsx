@@ -1,9 +1,9 @@
 /** The page of one member: the reason for its status, what would change it, and what to do. */
 import type { MemberStatusView, Why } from '@muster/contracts';
-import { briefly, isServing, formatCount, stateOf, titleOf, whatToDo, whatWouldChange } from '@muster/explain';
+import { briefly, formatCount, stateOf, titleOf, whatToDo, whatWouldChange } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
-import { useEachSecond, useIsKnown, useMember, useMembers } from '../../data/hooks.js';
+import { useEachSecond, useIsKnown, useMember, useMembers, useTakers } from '../../data/hooks.js';
 import { nowUnixMs } from '../../data/clock.js';
 import { useRead } from '../../data/reads.js';
 import type { Member } from '../../live/brief-message.js';
@@ -108,12 +108,13 @@ function useWhy(path: string): Why | undefined {
 /** Says how many other members of the service take requests. */
 function Others({ member }: { readonly member: Member }): ReactNode {
   const members = useMembers();
+  const takers = useTakers();
   const { service, nodeId } = member;
   const own = members.filter((one) => one.service === service && one.nodeId !== nodeId);
-  const others = own.filter(isServing).length;
-  if (isServing(member) && others > 0)
+  const others = own.filter((one) => takers.has(one.nodeId)).length;
+  if (takers.has(nodeId) && others > 0)
     return `${formatCount(others, 'other member')} of ${service} ${takes(others)} requests, too.`;
-  if (isServing(member)) return `It is the only member of ${service} that takes requests.`;
+  if (takers.has(nodeId)) return `It is the only member of ${service} that takes requests.`;
   return others === 0
     ? `No other member of ${service} takes requests.`
     : `${formatCount(others, 'other member')} of ${service} ${takes(others)} requests meanwhile.`;

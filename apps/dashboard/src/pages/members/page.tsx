@@ -1,11 +1,10 @@
 /** The list of members, with filters and sorting. Several can be selected for one operator action. */
-import { isServing, formatCount, formatNumber } from '@muster/explain';
+import { formatCount, formatNumber } from '@muster/explain';
 import { type ReactNode, useCallback, useMemo, useState } from 'react';
 import { useSearchParams } from 'wouter';
 import { isFiltering, matches, readFilter } from '../../data/filter.js';
-import { useIsKnown, useMembers, useScoredMembers } from '../../data/hooks.js';
+import { useIsKnown, useMembers, useScoredMembers, useTakers } from '../../data/hooks.js';
 import { useSession } from '../../data/session.js';
-import type { Member } from '../../live/brief-message.js';
 import { Button } from '../../parts/button.js';
 import { ServiceAndZone } from '../../parts/choice.js';
 import { Counts } from '../../parts/counts.js';
@@ -20,6 +19,7 @@ import { useSteady } from './use-steady.js';
 export function MembersPage(): ReactNode {
   const isKnown = useIsKnown();
   const members = useMembers();
+  const takers = useTakers();
   const [params, setParams] = useSearchParams();
   const filter = useMemo(() => readFilter(params), [params]);
   const isFiltered = isFiltering(filter);
@@ -36,7 +36,7 @@ export function MembersPage(): ReactNode {
     <Page
       title="Members"
       headline={isFiltered ? `${formatNumber(found.length)} of ${total}.` : `${total}.`}
-      rest={found.length > 0 ? servingOf(found) : ''}
+      rest={found.length > 0 ? describeTakers(found.filter(({ nodeId }) => takers.has(nodeId)).length) : ''}
     >
       <div className={styles.tools}>
         <Counts filter={filter} />
@@ -57,10 +57,7 @@ export function MembersPage(): ReactNode {
   );
 }
 
-function servingOf(found: readonly Member[]): string {
-  const serving = found.filter(isServing).length;
-  return `${formatNumber(serving)} ${serving === 1 ? 'takes' : 'take'} requests.`;
-}
+const describeTakers = (count: number): string => `${formatNumber(count)} ${count === 1 ? 'takes' : 'take'} requests.`;
 
 function withoutFilter(params: URLSearchParams): URLSearchParams {
   const sort = params.get('sort');

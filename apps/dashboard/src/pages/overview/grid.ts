@@ -1,5 +1,4 @@
 /** Members as a table: services down, zones across. Pure. */
-import { isServing } from '@muster/explain';
 import type { Member } from '../../live/brief-message.js';
 
 export interface Share {
@@ -23,14 +22,13 @@ const USUAL_MAX = 300;
 /** More zones than fit side by side share one column. */
 const ZONES_MAX = 6;
 
-const shareOf = (name: string, members: readonly Member[]): Share => ({
-  name,
-  serving: members.filter(isServing).length,
-  total: members.length,
-});
-
 /** `members` are in the order of their names, and stay in it. */
-export function gridOf(members: readonly Member[]): Grid {
+export function gridOf(members: readonly Member[], takers: ReadonlySet<string>): Grid {
+  const shareOf = (name: string, own: readonly Member[]): Share => ({
+    name,
+    serving: own.filter(({ nodeId }) => takers.has(nodeId)).length,
+    total: own.length,
+  });
   const names = [...new Set(members.map(({ zone }) => zone))].toSorted();
   const isSplit = names.length <= ZONES_MAX;
   const zones = isSplit ? names : [`${names.length} zones`];

@@ -4,14 +4,13 @@ import {
   affectedName,
   asSentence,
   brakeTitle,
-  isServing,
   formatCount,
   formatNames,
   formatNumber,
   formatSeconds,
   stateOf,
 } from '@muster/explain';
-import { findOwnService } from '@muster/membership';
+import { findOwnService, isInRotation, servingOf, takersOf } from '@muster/membership';
 import { isHandled } from '../../data/problems.js';
 import type { Member } from '../../live/brief-message.js';
 import type { Link } from '../../live/link.js';
@@ -69,7 +68,7 @@ export function headlineOf(situation: Situation): Headline {
 
 function ofCluster(present: readonly Member[], situation: Situation): Headline {
   const { brakes, hasQuorum, hasCoordinators, ageMs, nowUnixMs } = situation;
-  const share = shareOf(present);
+  const share = shareOf(present, brakes);
   const undecided = hasCoordinators ? NO_MAJORITY : NO_BACKEND;
   const failed = hasQuorum ? failedServices(present) : [];
   const silent = unanswered(present, brakes).filter((name) => !failed.some((service) => service.name === name));
@@ -154,7 +153,7 @@ function ofProblem(problem: Problem, present: readonly Member[], { problems = []
     silent.length > 0 && `No member is available for ${formatNames(silent)}.`,
     incident,
     // Omit the share if all members take requests: they may still be failing them.
-    !present.every(isServing) && shareOf(present),
+    takersOf(present, brakes).length < present.length && shareOf(present, brakes),
     problems.length > 1 && `${formatCount(problems.length - 1, 'other problem is', 'other problems are')} open.`,
   ];
   return { headline: `${title}.`, rest: affected.length > 0 ? who : calm, lead: lead.filter(Boolean).join(' ') };
@@ -189,7 +188,7 @@ function incidentOf(members: readonly Member[]): string {
 
 function wellOf(present: readonly Member[], share: string, nowUnixMs: number): Headline {
   const changedAtUnixMs = Math.max(...present.map((member) => member.changedAtUnixMs));
-  const serving = present.filter(isServing).length;
+  const serving = takersOf(present).length;
   return {
     headline:
       present.length === 1 ? 'The only member is healthy.' : `All ${formatNumber(present.length)} members are healthy.`,
@@ -201,18 +200,20 @@ function wellOf(present: readonly Member[], share: string, nowUnixMs: number): H
   };
 }
 
-const shareOf = (present: readonly Member[]): string =>
-  `${formatNumber(present.filter(isServing).length)} of ${formatCount(present.length, 'member')} take requests.`;
+const shareOf = (present: readonly Member[], brakes: readonly Brake[]): string =>
+  `${formatNumber(takersOf(present, brakes).length)} of ${formatCount(present.length, 'member')} take requests.`;
 
 /**
- * Services in which no member takes requests. Members protected by a brake still get requests. A service whose members
+ * Services in which no member serves. Members protected by a brake may well do so. A service whose members
  * are all leaving gracefully is not reported.
  */
 function unanswered(present: readonly Member[], brakes: readonly Brake[]): string[] {
   const isProtected = new Set(brakes.flatMap(({ nodeIds }) => nodeIds));
   const services = Map.groupBy(present, ({ service }) => service);
   return [...services]
-    .filter(([, own]) => !own.some((one) => isServing(one) || isProtected.has(one.nodeId)))
+    .filter(
+      ([, own]) => servingOf(own).length === 0 && !own.some((one) => isInRotation(one) || isProtected.has(one.nodeId)),
+    )
     .filter(([, own]) => own.some(({ status }) => status !== 'LEAVING'))
     .map(([service]) => service);
 }

@@ -1,7 +1,8 @@
 /**
  * Every member as one shape: services down, zones across. One stop for the Tab key; arrows walk by position, Enter opens.
  */
-import { briefly, isServing, formatNumber, type State, stateOf } from '@muster/explain';
+import { briefly, formatNumber, type State, stateOf } from '@muster/explain';
+import { isInRotation } from '@muster/membership';
 import {
   type CSSProperties,
   type KeyboardEvent,
@@ -15,7 +16,7 @@ import {
 } from 'react';
 import { useLocation } from 'wouter';
 import { type Filter, matches } from '../../data/filter.js';
-import { useMember, useMembers, useNow } from '../../data/hooks.js';
+import { useMember, useMembers, useNow, useTakers } from '../../data/hooks.js';
 import { Hidden } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { PAGE } from '../../paths.js';
@@ -36,7 +37,15 @@ interface MemberMapProps {
 
 export const MemberMap = memo(function MemberMap({ filter, hidden }: MemberMapProps): ReactNode {
   const members = useMembers();
-  const grid = useMemo(() => gridOf(members.filter(({ service }) => !hidden?.includes(service))), [members, hidden]);
+  const takers = useTakers();
+  const grid = useMemo(
+    () =>
+      gridOf(
+        members.filter(({ service }) => !hidden?.includes(service)),
+        takers,
+      ),
+    [members, hidden, takers],
+  );
   const kept = useMemo(
     () => (filter === null ? null : new Set(members.filter((one) => matches(filter, one)).map(({ nodeId }) => nodeId))),
     [filter, members],
@@ -185,7 +194,7 @@ const Tile = memo(function Tile({ nodeId, isNamed, isFirst, isOff }: TileProps):
   if (member === undefined) return null;
   const state = stateOf(member);
   const score = hasScore(state) ? String(member.healthScore) : state;
-  const className = isOff ? (isServing(member) ? styles.off : styles.faint) : undefined;
+  const className = isOff ? (isInRotation(member) ? styles.off : styles.faint) : undefined;
   const place = {
     href: `${PAGE}/members/${encodeURIComponent(nodeId)}`,
     'data-node': nodeId,

@@ -1,9 +1,10 @@
 /** One row for each service, worst first. Muster's own share one line while they are well. */
 import type { Problem } from '@muster/contracts';
-import { capital, formatNames } from '@muster/explain';
+import { capital, formatNames, formatTaking } from '@muster/explain';
+import { isInRotation } from '@muster/membership';
 import { memo, type ReactNode, useMemo } from 'react';
 import { Link } from 'wouter';
-import { useLacksQuorum, useMembers } from '../../data/hooks.js';
+import { useBrakes, useLacksQuorum, useMembers } from '../../data/hooks.js';
 import { serviceLink } from '../../data/links.js';
 import { Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
@@ -19,16 +20,17 @@ interface ServicesProps {
 }
 
 export const Services = memo(function Services({ problems, folded, isUnfolded, onUnfold }: ServicesProps): ReactNode {
-  const members = useMembers();
+  const [members, brakes] = [useMembers(), useBrakes()];
   const title = useLacksQuorum() ? 'Services, as last known' : 'Services';
-  const services = useMemo(() => shownServicesOf(members, problems), [members, problems]);
+  const services = useMemo(() => shownServicesOf(members, problems, brakes), [members, problems, brakes]);
+  const inRotation = new Set(members.filter(isInRotation).map(({ service }) => service));
   const rowsOf = (isFolded: boolean): ReactNode =>
     services
       .filter(({ name }) => folded.includes(name) === isFolded)
       .map((service) => {
         const { name, reason, servingCount, expectedCount } = service;
         const [shape, label] = serviceStatusOf(service);
-        const isWell = shape === 'healthy' && servingCount === expectedCount;
+        const isWell = shape === 'healthy' && servingCount === expectedCount && inRotation.has(name);
         return (
           <li key={name}>
             <Link href={serviceLink(name)} className={isWell ? styles.well : undefined}>
@@ -40,7 +42,7 @@ export const Services = memo(function Services({ problems, folded, isUnfolded, o
                 {isWell ? '' : `: ${reason.replace(`${name}: `, '')}`}
               </span>
               <span className={styles.count}>
-                {expectedCount === 0 ? '' : `${servingCount} of ${expectedCount} serving`}
+                {expectedCount === 0 ? '' : `${formatTaking(service)} take requests`}
               </span>
             </Link>
           </li>

@@ -6,9 +6,10 @@ import {
   briefly,
   concerns,
   formatCount,
+  formatTaking,
   stateOf,
-  stateWord,
   STATES,
+  stateWord,
   unknownSentence,
 } from '@muster/explain';
 import { type ReactNode, useMemo } from 'react';
@@ -59,7 +60,7 @@ export function ServicePage({ name }: Named): ReactNode {
     : `${service === undefined ? 'has' : 'is'} ${serviceStatusOf(service)[1]}`;
   const heading = {
     headline: `${name} ${state}.`,
-    rest: service?.faultyCount ? `${service.servingCount} of ${service.expectedCount} serving.` : '',
+    rest: service?.faultyCount ? `${formatTaking(service)} take requests.` : '',
     lead: hasOnlyJobs ? '' : leadOf(service, open),
   };
   return (

@@ -1,5 +1,5 @@
 /** How a service is shown: its shape and label, and whether it is folded away. Pure. */
-import type { Problem } from '@muster/contracts';
+import type { Brake, Problem } from '@muster/contracts';
 import {
   asSentence,
   concerns,
@@ -36,13 +36,17 @@ export const hasOldFigures = ({ failing }: Pick<Member, 'failing'>): boolean =>
   WITHOUT_FIGURES.has(failing?.cause ?? '');
 
 /** The services of these members, with reasons that hold no figure that has aged. */
-export function shownServicesOf(members: readonly Member[], problems: readonly Problem[] = []): ShownService[] {
+export function shownServicesOf(
+  members: readonly Member[],
+  problems: readonly Problem[] = [],
+  brakes: readonly Brake[] = [],
+): ShownService[] {
   const current = members.map((member) => {
     const { failing } = member;
     const detail = WITHOUT_FIGURES.get(failing?.cause ?? '');
     return failing === undefined || detail === undefined ? member : { ...member, failing: { ...failing, detail } };
   });
-  const services = servicesOf(current).map((service) => ({
+  const services = servicesOf(current, brakes).map((service) => ({
     ...service,
     reason: rewordStored(service.reason.replace(EXAMPLE, '')),
   }));
@@ -55,7 +59,7 @@ export function leadOf(service: ShownService | undefined, problems: readonly Pro
   const { reason } = service;
   if (problems.some(({ title }) => title === reason)) return '';
   // A reason may begin with a node id, which keeps its case.
-  return /^(?:its?|all|both) /.test(reason) ? asSentence(reason) : reason.replace(/\.?$/, '.');
+  return /^(?:its?|a|all|both|only) /.test(reason) ? asSentence(reason) : reason.replace(/\.?$/, '.');
 }
 
 /** Muster's own services that need no attention. None while the cluster has no other service to show. */

@@ -1,6 +1,13 @@
 /** The boxes and lines of the topology, with their labels. Pure. */
 import type { CallerFigures, CallTarget, Problem, ServiceRead, Topology } from '@muster/contracts';
-import { affectedIn, type ShownService, type State, targetStateOf, summaryOfHosts } from '@muster/explain';
+import {
+  affectedIn,
+  formatTaking,
+  type ShownService,
+  type State,
+  summaryOfHosts,
+  targetStateOf,
+} from '@muster/explain';
 import { findOwnServiceNamed, nameOwnService } from '@muster/membership';
 import { externalHostsOf, ownDependenciesOf } from '../../data/external-hosts.js';
 import { groupLink, serviceLink, targetLink } from '../../data/links.js';
@@ -58,7 +65,7 @@ export function graphOf(
     const service = services.find((one) => one.name === name);
     const [shape, state] = serviceStatusOf(service);
     const label = service?.isCause ? `cause: ${state}` : state;
-    const note = service?.expectedCount ? `${label}, ${service.servingCount} of ${service.expectedCount}` : label;
+    const note = service?.expectedCount ? `${label}, ${formatTaking(service)}` : label;
     boxes.set(name, { kind: 'service', name, href: serviceLink(name), shape, note });
   };
   const addCall = (from: string | null, to: string, kind: Line['kind']): void => {

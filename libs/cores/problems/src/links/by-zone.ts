@@ -7,7 +7,7 @@ import { isOwnMember } from '@muster/membership';
 import { LOST_SHARE, PATTERN_FROM } from '@muster/reports';
 import { type Facts, listServiceNames, type Watched } from '../input/facts.js';
 import { isBack, readLastWords, readLossKind } from '../input/prose.js';
-import { isServing } from '../topology/members.js';
+import { listServing } from '../topology/members.js';
 import type { Context } from '../topology/topology.js';
 import type { ZoneCause } from './cause.js';
 import type { Graph } from './graph.js';
@@ -73,7 +73,7 @@ function isNewlyLost(zone: Zone, zones: readonly Zone[]): boolean {
   const down = zone.lost.filter((member) => member.status === 'DOWN' && readLastWords(member) === '');
   if (down.length < PATTERN_FROM || down.length <= LOST_SHARE.from * zone.members.length) return false;
   const lostServices = new Set(down.map(({ service }) => service));
-  const servingElsewhere = zones.flatMap((other) => (other === zone ? [] : other.members.filter(isServing)));
+  const servingElsewhere = zones.flatMap((other) => (other === zone ? [] : listServing(other.members)));
   if (lostServices.size > 1) return servingElsewhere.length > 0;
   // If only one service is lost, that service must serve in another zone. Otherwise the service itself is at fault.
   return servingElsewhere.some(({ service }) => lostServices.has(service));

@@ -25,7 +25,7 @@ import {
   type Symptom,
   type UnheldSymptom,
 } from '../symptoms/symptom.js';
-import { isPeer, isServing } from '../topology/members.js';
+import { isPeer } from '../topology/members.js';
 import { COORDINATOR, type Context, type Service } from '../topology/topology.js';
 import { measureFailedShares } from './failed-share.js';
 import { findWorstHarm, type Harm, type HarmKind } from './harm.js';
@@ -114,9 +114,9 @@ function assessSymptom(symptom: Exclude<Symptom, LossSymptom | UnheldSymptom>, f
  * Returns the harm of having too few members, or undefined if enough members serve. If `lostMember` is given, only
  * members that do the same kind of work can stand in for it, so a worker does not replace an HTTP server.
  */
-export function assessLoss({ name, expected, needed }: Service, lostMember?: Watched): HarmKind | undefined {
+export function assessLoss({ name, serving, needed }: Service, lostMember?: Watched): HarmKind | undefined {
   const canStandIn = (member: Watched): boolean => lostMember === undefined || isPeer(member, [lostMember]);
-  if (!expected.some((member) => isServing(member) && canStandIn(member))) return 'no-member';
+  if (!serving.some(canStandIn)) return 'no-member';
   // Coordinators below their minimum do no harm yet, because a leader that runs this diagnosis still has a majority.
   return needed !== null && name !== COORDINATOR ? 'below-minimum' : undefined;
 }

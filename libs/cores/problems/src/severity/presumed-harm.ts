@@ -10,7 +10,6 @@ import type { Cause, CauseOf, ZoneCause } from '../links/cause.js';
 import { getTraits } from '../links/traits.js';
 import { isOnlyWaiting } from '../links/waits.js';
 import { type CallsSymptom, filterByKind, isOf, type Symptom } from '../symptoms/symptom.js';
-import { isServing } from '../topology/members.js';
 import { type Context, isObserved, type Service } from '../topology/topology.js';
 import type { Harm } from './harm.js';
 import { assessLoss } from './observed-harm.js';
@@ -51,7 +50,7 @@ function mayHarmUnseen({ service, calls }: CallsSymptom, facts: Facts): boolean 
 /** A service is called unharmed, or merely slow, only if its members would have reported anything worse. */
 export function doubtHarmless(harm: Harm, { facts, topology }: Context): Harm {
   const service = harm.kind === 'none' || harm.kind === 'slow' ? topology.findServiceByKey(harm.key) : undefined;
-  const members = service?.expected.filter(isServing) ?? [];
+  const members = service?.serving ?? [];
   const hasUncountedWork = members.some((member) => facts.reports?.findReport(member)?.observation.uncounted);
   if (!service || !(hasUncountedWork || mayHideTrouble(members, facts, EVIDENCE_OF_HARM))) return harm;
   if (harm.kind === 'slow') return { ...harm, isPartlySeen: true };

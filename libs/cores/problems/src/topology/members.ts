@@ -1,5 +1,5 @@
-/** Decides whether a member is expected to serve, whether the member does serve, and which traits members share. */
-import { releaseIn, roleOf } from '@muster/membership';
+/** Decides whether a member is expected to serve, whether the member answers, and which traits members share. */
+import { canAnswer, isInRotation, releaseIn, roleOf, servingOf } from '@muster/membership';
 import { addressIn } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import { readLossKind } from '../input/prose.js';
@@ -8,11 +8,15 @@ import { readLossKind } from '../input/prose.js';
 export const isExcused = (member: Watched): boolean =>
   roleOf(member) === 'excused' || (member.status === 'DOWN' && readLossKind(member) === 'ordered');
 
-export const isServing = (member: Watched): boolean => ['well', 'weak', 'faulty'].includes(roleOf(member));
+/** A damped member takes requests as the last resort, but it keeps failing, so the diagnosis does not count on it. */
+const isSteady = ({ marks }: Watched): boolean => !marks.includes('damped');
 
-/** True if the member serves, or if gateways avoid the member only because it answers requests with errors. */
+export const listServing = (members: readonly Watched[]): Watched[] => servingOf(members).filter(isSteady);
+
+/** True if the member answers the requests that it gets, even if with errors. Muster sends none to an excluded one. */
 export const isAnswering = (member: Watched): boolean =>
-  isServing(member) || (member.failing?.cause === 'errors' && member.status !== 'DOWN');
+  member.excluded === undefined &&
+  ((canAnswer(member) && isSteady(member)) || (member.failing?.cause === 'errors' && member.status !== 'DOWN'));
 
 /**
  * True if the member counts towards the minimum size of its service. Serving members count, and so
@@ -25,7 +29,9 @@ export function isCounted(member: Watched): boolean {
   const { status, marks, failing } = member;
   if (status === 'DOWN' || status === 'LEFT' || status === 'LEAVING') return false;
   const isHeldBack = marks.some((mark) => mark !== 'damped');
-  return isServing(member) || isHeldBack || status === 'SUSPECT' || failing?.cause === 'stuck';
+  return (
+    (isInRotation(member) && canAnswer(member)) || isHeldBack || status === 'SUSPECT' || failing?.cause === 'stuck'
+  );
 }
 
 /**

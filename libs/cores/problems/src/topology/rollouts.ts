@@ -16,7 +16,7 @@ import {
   type Work,
 } from '@muster/reports';
 import type { Facts, Watched } from '../input/facts.js';
-import { isServing, TRAITS } from './members.js';
+import { TRAITS } from './members.js';
 import type { Service } from './topology.js';
 
 type Process = Pick<Watched, 'nodeId' | 'tags'>;
@@ -72,8 +72,7 @@ export function compareReleases(service: Service, rollout: Rollout, trouble: Tro
   if (hasOlderPeer && members.length > 1) return 'worse';
 
   const own = service.expected.filter((member) => isOfRollout(member, rollout));
-  const isSideBySide =
-    members.length > 1 && service.expected.some((member) => isServing(member) && !own.includes(member));
+  const isSideBySide = members.length > 1 && service.serving.some((member) => !own.includes(member));
   const byCounts = (work && facts.reports?.compareWork(service.name, rollout, { ...work, isSideBySide })) ?? 'unknown';
   // One troubled member among several of its release may have a fault of its own, such as a full disk.
   const isAlone = members.length === 1 && own.length > 1;
@@ -103,10 +102,7 @@ function inferRollout(service: Service, trouble: Trouble, { reports, nowUnixMs }
   const track = identifyTrack(tags);
   const isOfTrack = (member: Watched): boolean => identifyTrack(member.tags) === track;
   // If no member serves, the previous release is that of the member that ended last.
-  const members = [
-    ...service.expected.filter(isServing),
-    ...service.all.toSorted((a, b) => b.changedAtUnixMs - a.changedAtUnixMs),
-  ];
+  const members = [...service.serving, ...service.all.toSorted((a, b) => b.changedAtUnixMs - a.changedAtUnixMs)];
   const changes = [
     { version: tags['version'], others: members.map(TRAITS.version) },
     { version: releaseIn(tags), others: members.filter(isOfTrack).map(TRAITS.release), track },

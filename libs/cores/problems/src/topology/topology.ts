@@ -7,7 +7,7 @@ import { type Calls, buildDependencyKey, type Target, listCallTargets, listUnrea
 import { type Facts, buildConsumerGroupKey, extractKeyName, buildServiceKey, type Watched } from '../input/facts.js';
 import type { Past } from '../input/past.js';
 import { Identities } from './identities.js';
-import { isCounted, isExcused, isServing } from './members.js';
+import { isCounted, isExcused, listServing } from './members.js';
 import { learnServiceNames, NO_NAMES, type ServiceNames } from './service-names.js';
 import { findUpstreams, type UpstreamEvidence } from './upstreams.js';
 
@@ -22,6 +22,8 @@ export interface Service {
   readonly all: readonly Watched[];
   /** The members that are expected to serve. Members that have left or that an operator took out are not included. */
   readonly expected: readonly Watched[];
+  /** The members that take requests and can answer them. A drained member is among them if no other can. */
+  readonly serving: readonly Watched[];
   readonly servingCount: number;
   /** The minimum number of members if the service has fewer than that minimum, and null otherwise. */
   readonly needed: number | null;
@@ -221,12 +223,21 @@ export class Topology {
 
   private addService(name: string, members: readonly Watched[]): Service {
     const { minMembers } = this.facts;
-    const expected = members.filter((member) => !isExcused(member));
+    const serving = listServing(members);
+    const lastResort = new Set(serving.filter(isExcused));
+    const expected = members.filter((member) => !isExcused(member) || lastResort.has(member));
     const taggedMinimum = Number(/^\d{1,6}$/.exec(readNewestTag(members, MIN_MEMBERS_TAG))?.[0] ?? 0);
     const minimum = Object.hasOwn(minMembers, name) ? (minMembers[name] ?? 0) : taggedMinimum;
     const needed = minimum > 0 && members.filter(isCounted).length < minimum ? minimum : null;
-    const servingCount = expected.filter(isServing).length;
-    const service = { name, key: buildServiceKey(name), all: members, expected, servingCount, needed };
+    const service = {
+      name,
+      key: buildServiceKey(name),
+      all: members,
+      expected,
+      serving,
+      servingCount: serving.length,
+      needed,
+    };
     this.servicesByName.set(name, service);
     return service;
   }

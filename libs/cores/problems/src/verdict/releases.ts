@@ -7,7 +7,6 @@ import type { Cause, CauseOf } from '../links/cause.js';
 import type { CauseKind } from '../links/traits.js';
 import { ANY_ROUTE, type WorkSymptom } from '../symptoms/loss.js';
 import { findOnset, listMembersWithSymptoms, type Symptom } from '../symptoms/symptom.js';
-import { isServing } from '../topology/members.js';
 import { findSuspectRelease, type SuspectRelease, type Trouble } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { listMembersNearLimit } from './of-members.js';
@@ -54,7 +53,7 @@ const findOfCrashes: Finder<CauseOf<'crash'>> = ({ service, symptoms }, context)
     isFromStart: true,
     sinceUnixMs,
   };
-  return compare(service, { members, peers: service.expected.filter(isServing), ...dated }, context);
+  return compare(service, { members, peers: service.serving, ...dated }, context);
 };
 
 const findOfRejection: Finder<CauseOf<'rejected'>> = (cause, context) => {

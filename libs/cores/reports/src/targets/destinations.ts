@@ -3,7 +3,7 @@
  * A sender reports only the destination, so the receiver is found from the subscriptions that members report.
  */
 import type { CallReport } from '@muster/contracts';
-import { isServing } from '@muster/explain';
+import { isInRotation } from '@muster/membership';
 import { type Address, addressIn, DESTINATION, type Member, type Owner } from './addresses.js';
 import type { Report, ReportsView } from '../view.js';
 
@@ -69,7 +69,7 @@ function collectSubscriptions(members: readonly Member[], reports: ReportsView):
     }
     if (!report?.subscriptions) continue;
     if (member.status !== 'LEFT') presentServices.add(service);
-    if (isServing(member) && report.routes.length + report.waiting.length === 0) healthyServices.add(service);
+    if (isInRotation(member) && report.routes.length + report.waiting.length === 0) healthyServices.add(service);
     const list = service + report.subscriptions;
     if (parsedLists.has(list)) continue;
     parsedLists.add(list);

@@ -3,7 +3,7 @@
  * is a service of the cluster, or a dependency such as a database.
  */
 import type { CallReport } from '@muster/contracts';
-import { isServing } from '@muster/explain';
+import { isInRotation } from '@muster/membership';
 import {
   addressIn,
   DESTINATION,
@@ -96,11 +96,11 @@ export function listCallTargets(facts: TargetFacts, identify?: Identify): Target
 function collectTargets({ members, reports }: TargetFacts, identify: Identify | undefined): Target[] {
   const targets = new Map<string, Target>();
   const resolve = createResolver(members, reports, targets);
-  const servedServices = new Set(members.filter(isServing).map(({ service }) => service));
+  const servedServices = new Set(members.filter(isInRotation).map(({ service }) => service));
   // Failed calls to a restarting member are excused, because its callers fail over to the other members of the service.
   const isExcused = ({ failures }: CallReport, callee: Member | undefined): boolean => {
     if (failures === undefined || callee === undefined || !servedServices.has(callee.service)) return false;
-    return !isServing(callee) || reports.measureAgeMs(callee.nodeId) < Math.max(STARTED_MS, failures.lastMs);
+    return !isInRotation(callee) || reports.measureAgeMs(callee.nodeId) < Math.max(STARTED_MS, failures.lastMs);
   };
   for (const caller of members) {
     const report = caller.status === 'LEFT' || caller.isReplaced === true ? undefined : reports.findReport(caller);
