@@ -148,12 +148,12 @@ test('a dead member that the coordinators have forgotten is not shown, even when
   expect(view.member('old')).toBeNull();
 });
 
-test('discovery lists JOINING members as passing only while no coordinator can admit them', async () => {
+test('discovery lists JOINING members as passing, also those that only gossip knows', async () => {
   const { view, hear } = await gateway([rumourOf('a'), rumourOf('new')]);
   const catalogue = new Catalogue(view);
   const listed = () => catalogue.instances().map(({ member, health }) => `${member.nodeId} ${health}`);
   hear({ kind: 'snapshot', status: statusOf(memberOf('a', { status: 'JOINING' })) });
-  expect(listed()).toEqual(['a critical']);
+  expect(listed()).toEqual(['a passing']);
   clock.advanceTimersByTime(2 * DOUBT_MS);
   expect(listed()).toEqual(['a passing', 'new passing']);
 });
