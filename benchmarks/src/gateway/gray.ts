@@ -30,12 +30,11 @@ const ONE_OF_FOUR = { instanceCount: 4, perSecond: 100, seconds: 30, usualMs: 5 
 const FEW_REQUESTS = { perSecond: 20, seconds: 15 };
 const always = (status: number): Pick<Fault, 'answers'> => ({ answers: { status, share: 1 } });
 const FAULTS: readonly Fault[] = [
-  { name: 'answers 500', ...ONE_OF_FOUR, ...always(500) },
+  ...[500, 429, 401, 404].map((status) => ({ name: `answers ${status}`, ...ONE_OF_FOUR, ...always(status) })),
   { name: 'fails a third', ...ONE_OF_FOUR, answers: { status: 500, share: 1 / 3 } },
   { name: 'needs 400 ms', ...ONE_OF_FOUR, isSlow: true },
   { name: 'fails a critical check', ...ONE_OF_FOUR, ...always(500), failsCheck: true },
-  { name: 'one of three answers 429', ...FEW_REQUESTS, instanceCount: 3, usualMs: 20, ...always(429) },
-  { name: 'one of three answers 401', ...FEW_REQUESTS, instanceCount: 3, usualMs: 20, ...always(401) },
+  { name: 'one of two answers 401', ...FEW_REQUESTS, instanceCount: 2, usualMs: 20, ...always(401) },
   {
     name: 'one of two answers 500, its peer needs 100 ms',
     ...FEW_REQUESTS,

@@ -178,7 +178,16 @@ export class Sender {
       release();
       forgetTransfer();
       const [nowMs, status] = [performance.now(), 'statusCode' in result ? result.statusCode : undefined];
-      router.finished({ nodeId, incarnation, outcome: outcomeOf(result), nowMs, status, caller, isResent });
+      router.finished({
+        nodeId,
+        incarnation,
+        outcome: outcomeOf(result),
+        nowMs,
+        status,
+        caller,
+        isResent,
+        route: tries.route,
+      });
       this.note(member, result);
       if (result.kind === 'upgraded') return { ...result, member, tier };
       if (!('fault' in result)) return result;
@@ -268,6 +277,7 @@ export class Sender {
       method: request.method ?? '',
       zone: this.options.zone,
       policy: route,
+      route: route.methods === undefined ? route.prefix : `${route.prefix} ${route.methods.join()}`,
       isLasting: upgrade !== null,
       excluded: route.byTag === true && closed.size > 0 ? closed : selection?.excluded,
       avoided: selection?.outsideGroup(random, affinity),

@@ -1,7 +1,6 @@
 /** Tracks which share of one member's recent answers were no success, and which share were 429. */
-import type { Refusals } from './throttling.js';
+import { type Refusals, TOO_MANY_REQUESTS } from './throttling.js';
 
-const TOO_MANY_REQUESTS = 429;
 /** Each answer takes this share of their weight from all earlier answers, so about the last 32 count. */
 const ANSWER_WEIGHT = 1 / 32;
 /** Answers lose two thirds of their weight in this time, so that a member with few requests recovers. Milliseconds. */

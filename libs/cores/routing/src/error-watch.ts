@@ -3,17 +3,16 @@
  *
  * A failure opens a suspicion, which lowers the member's share and ends once its results are like those of its peers.
  * The verdict is a likelihood-ratio test (G-test) of the results since then. After a pause the member is half-open, and
- * is judged by Wald's sequential test. `results-simulation.spec.ts` checks the thresholds.
+ * is judged by Wald's sequential test. `results-simulation.spec.ts` checks the thresholds. A `Standard` says how much
+ * failure is too much, so that the same tests serve errors and refusals.
  */
 import type { RoutingConfig } from './config.js';
 import type { ServiceResults } from './service-results.js';
+import { ERROR_STANDARD, type Standard } from './standard.js';
 import { failedShare, type Figures, Span, successShare, type Tally } from './tally.js';
 
 /** Logarithm of the likelihood ratio that takes a member out: e^25 is about 10^11. */
 const EVIDENCE_MIN = 25;
-/** A member is suspected only while it fails this share of its requests, and this multiple of its peers' share. */
-const SHARE_MIN = 0.1;
-const RATIO_MIN = 2;
 const FAILED_MIN = 5;
 /** Evidence up to this strength is common among equal members, and moves no traffic. */
 const EVIDENCE_BY_CHANCE = 2;
@@ -22,6 +21,8 @@ const SUSPECT_SHARE_MIN = 0.25;
 /** The share of a suspect from which no further result is needed now. Above 0, so that it serves if no peer can. */
 const LEAST_SHARE = 0.05;
 const PEER_RESULTS_PER_FAILURE = 12;
+/** After this many failures without a result of a peer, the peers get requests, even those in another zone. */
+const UNCOMPARED_MAX = 2;
 /** Members notice a common outage at slightly different times. Milliseconds. */
 const SUSPICION_MS_MIN = 500;
 /** Evidence that ends the half-open state: 12 answers in a row after total failure, 20 after a third. */
@@ -47,6 +48,8 @@ interface Suspicion {
   expected: number;
   /** Results of the peers when the last failure was counted. */
   peerCount: number;
+  /** Failures since then, which prove nothing until a peer has a result. */
+  uncompared: number;
 }
 
 interface Verdict {
@@ -56,6 +59,7 @@ interface Verdict {
   figures: Figures;
   pausedUntilMs: number;
   halfOpenScore: number;
+  hasFailedTest: boolean;
 }
 
 export class ErrorWatch {
@@ -76,6 +80,7 @@ export class ErrorWatch {
     private readonly own: Tally,
     private readonly service: ServiceResults,
     private readonly config: RoutingConfig,
+    private readonly standard: Standard = ERROR_STANDARD,
   ) {}
 
   get isQuiet(): boolean {
@@ -90,11 +95,22 @@ export class ErrorWatch {
     // A failure proves more the more results of peers lie before it, so a clear suspect waits for some after each.
     const isClearSuspect = this.suspectShare <= SUSPECT_SHARE_MIN;
     const peerResultsSinceFailure = this.countPeerResults() - this.suspicion.peerCount;
+    if (peerResultsSinceFailure === 0 && this.suspicion.uncompared >= UNCOMPARED_MAX) return LEAST_SHARE;
     return isClearSuspect && peerResultsSinceFailure < PEER_RESULTS_PER_FAILURE ? LEAST_SHARE : this.suspectShare;
   }
 
   get isOut(): boolean {
     return this.verdict !== null;
+  }
+
+  /** The member was taken out, and has failed its test requests since. */
+  get isConfirmed(): boolean {
+    return this.verdict?.hasFailedTest === true;
+  }
+
+  /** The member was taken out, and its peers now fail about as much as it did. */
+  get hasFaultSpread(): boolean {
+    return this.verdict !== null && this.doPeersFailToo(this.verdict);
   }
 
   /** A pause does not hold while the others fail about as much, or refuse even more. */
@@ -133,9 +149,13 @@ export class ErrorWatch {
 
   expire(nowMs: number): void {
     if (nowMs < this.forgetAtMs) return;
+    this.acquit();
+    if (nowMs - this.failedAtMs >= 2 * FORGET_MS) this.pauses = 0;
+  }
+
+  acquit(): void {
     this.suspicion = this.verdict = this.outright = null;
     this.callers.clear();
-    if (nowMs - this.failedAtMs >= 2 * FORGET_MS) this.pauses = 0;
   }
 
   private countPeerResults(): number {
@@ -155,8 +175,9 @@ export class ErrorWatch {
     this.failedAtMs = nowMs;
     this.forgetAtMs = Math.max(this.forgetAtMs, nowMs + FORGET_MS);
     const span = (): Span => new Span(this.own, this.service.tally, nowMs);
-    this.outright ??= { span: span(), count: 0, failed: 0, figures: null };
-    if (this.verdict === null) this.suspicion ??= { span: span(), count: 0, failed: 0, expected: 0, peerCount: -1 };
+    if (this.standard.findsCommonFailure) this.outright ??= { span: span(), count: 0, failed: 0, figures: null };
+    if (this.verdict === null)
+      this.suspicion ??= { span: span(), count: 0, failed: 0, expected: 0, peerCount: -1, uncompared: 0 };
   }
 
   private count(result: Result): void {
@@ -178,32 +199,39 @@ export class ErrorWatch {
   private judgeSuspicion(suspicion: Suspicion, isFailure: boolean, nowMs: number): void {
     const peerCount = this.countPeerResults();
     // Failures without a result of a peer between them may have one cause, which the peers have yet to show.
-    if (isFailure && peerCount === suspicion.peerCount) return;
+    if (isFailure && peerCount === suspicion.peerCount) return void (suspicion.uncompared += 1);
+    suspicion.uncompared = 0;
     const figures = suspicion.span.figures(nowMs);
     const { peers } = figures;
     suspicion.count += 1;
     suspicion.expected += Math.min(this.service.recentShare, peers.failed);
     if (isFailure) [suspicion.failed, suspicion.peerCount] = [suspicion.failed + 1, peerCount];
     const share = suspicion.failed / suspicion.count;
-    const peerShare = Math.max(failedShare(peers), Math.min(suspicion.expected, peers.failed) / suspicion.count);
-    if (share < SHARE_MIN || share < RATIO_MIN * peerShare) return void (this.suspicion = null);
+    const peerShare = Math.max(
+      failedShare(peers),
+      Math.min(suspicion.expected, peers.failed) / suspicion.count,
+      this.standard.usualShare(),
+    );
+    if (!this.standard.isSuspicious(share, peerShare)) return void (this.suspicion = null);
     const strength = evidence(suspicion.count, share, peers.count, peerShare);
     const isProven = suspicion.failed >= FAILED_MIN && strength >= EVIDENCE_MIN;
     this.suspectShare = isProven ? LEAST_SHARE : computeSuspectShare(suspicion.failed, strength);
     if (!isProven || !isFailure || nowMs - suspicion.span.sinceMs < SUSPICION_MS_MIN) return;
     this.suspicion = null;
-    this.pause((this.verdict = { span: suspicion.span, share, figures, pausedUntilMs: 0, halfOpenScore: 0 }), nowMs);
+    this.verdict = { span: suspicion.span, share, figures, pausedUntilMs: 0, halfOpenScore: 0, hasFailedTest: false };
+    this.pause(this.verdict, nowMs);
   }
 
   private judgeHalfOpen(verdict: Verdict, isFailure: boolean, nowMs: number): void {
     if (isFailure) verdict.figures = verdict.span.figures(nowMs);
     // Requests that were under way when the pause began do not count as test requests.
     if (nowMs < verdict.pausedUntilMs) return;
-    const ifSick = Math.min(0.5, verdict.share);
-    const ifWell = Math.min(ifSick / RATIO_MIN, Math.max(0.01, this.service.recentShare));
+    const { ifSick, ifWell } = this.standard.expectedShares(verdict.share, this.service.recentShare);
     verdict.halfOpenScore += Math.log(isFailure ? ifWell / ifSick : (1 - ifWell) / (1 - ifSick));
     if (verdict.halfOpenScore >= HALF_OPEN_PASSED) this.verdict = null;
-    else if (verdict.halfOpenScore <= HALF_OPEN_FAILED) this.pause(verdict, nowMs);
+    if (verdict.halfOpenScore > HALF_OPEN_FAILED) return;
+    verdict.hasFailedTest = true;
+    this.pause(verdict, nowMs);
   }
 
   private pause(verdict: Verdict, nowMs: number): void {

@@ -5,6 +5,7 @@ import { ErrorWatch } from './error-watch.js';
 import type { ServiceResults } from './service-results.js';
 import { SlowWatch } from './slow-watch.js';
 import { emptyTally, type Figures, type Tally } from './tally.js';
+import { TestRequest } from './test-request.js';
 
 /** A member that the router holds to be failing or slow, with the figures since that began. */
 export interface Finding {
@@ -27,11 +28,9 @@ export interface Finding {
   };
 }
 
-/** A refusal (4xx) is no failure of the member, because the caller may be at fault. */
+/** A refusal (4xx) alone is no failure of the member, because the caller may be at fault. See `outliers`. */
 export const isFailureStatus = (status: number): boolean => status >= 500;
 
-/** A test request without a result blocks the next one this long. Milliseconds. */
-const TEST_REQUEST_MS_MAX = 2000;
 /** The time at which a request was sent is computed from its latency, and may be off by this much. Milliseconds. */
 const SENT_TOGETHER_MS = 1;
 
@@ -40,8 +39,7 @@ export class MemberResults {
   readonly slowness: SlowWatch;
   readonly answers = new AnswerShares();
   private status: number | null = null;
-  /** When the test request that has no result yet was sent. */
-  private testSentAtMs = Number.NEGATIVE_INFINITY;
+  private readonly test = new TestRequest();
 
   constructor(service: ServiceResults, config: RoutingConfig) {
     const tally = emptyTally();
@@ -57,7 +55,7 @@ export class MemberResults {
   note(status: number | null, nowMs: number, caller: string | null): void {
     const isFailure = status === null || isFailureStatus(status);
     if (isFailure) this.status = status;
-    if (isFailure || this.errors.isOut) this.testSentAtMs = Number.NEGATIVE_INFINITY;
+    if (isFailure || this.errors.isOut) this.test.end();
     this.errors.note(isFailure ? 'failure' : isSuccessStatus(status) ? 'success' : 'refusal', nowMs, caller);
     // A bound caller stays at one member, so its refusals would make that member look worse than its peers.
     if (caller === null) this.answers.note(status, nowMs);
@@ -68,8 +66,8 @@ export class MemberResults {
    * became slow would start a series of test requests of its own.
    */
   noteResponse(latencyMs: number, nowMs: number): void {
-    const wasSentEarlier = nowMs - latencyMs < this.testSentAtMs - SENT_TOGETHER_MS;
-    if (!wasSentEarlier && !this.errors.isOut) this.testSentAtMs = Number.NEGATIVE_INFINITY;
+    const wasSentEarlier = nowMs - latencyMs < this.test.sentAtMs - SENT_TOGETHER_MS;
+    if (!wasSentEarlier && !this.errors.isOut) this.test.end();
   }
 
   expire(nowMs: number): void {
@@ -79,10 +77,8 @@ export class MemberResults {
 
   /** True if the member is due for a test request, which then counts as sent. */
   takeTestRequest(nowMs: number): boolean {
-    if (nowMs < this.testSentAtMs + TEST_REQUEST_MS_MAX) return false;
-    if (!(this.errors.isOut ? this.errors.isHalfOpen(nowMs) : this.slowness.wantsTestRequest(nowMs))) return false;
-    this.testSentAtMs = nowMs;
-    return true;
+    const isDue = this.errors.isOut ? this.errors.isHalfOpen(nowMs) : this.slowness.wantsTestRequest(nowMs);
+    return isDue && this.test.take(nowMs);
   }
 
   /** Share of its usual requests that it gets, apart from test requests, while others have room. 0..1. */
@@ -94,20 +90,26 @@ export class MemberResults {
     const errors = this.errors.finding();
     const figures: Figures | null = errors ?? this.slowness.finding();
     if (figures === null) return null;
-    const { own, peers } = figures;
-    return {
-      nodeId,
-      incarnation,
-      why: errors === null ? 'slow' : 'errors',
-      windowMs: Math.max(1, Math.round(figures.windowMs)),
-      // An answer is timed when it begins, and counted when it ends.
-      count: Math.max(own.count, own.timed),
-      failed: own.failed,
-      ...(errors === null || this.status === null ? {} : { status: this.status }),
-      latencyMs: meanMs(own),
-      peers: { members, count: peers.count, failed: peers.failed, latencyMs: meanMs(peers) },
-    };
+    const status = errors === null || this.status === null ? {} : { status: this.status };
+    return findingOf({ nodeId, incarnation, why: errors === null ? 'slow' : 'errors', ...status }, figures, members);
   }
+}
+
+/** `members` is the number of its peers. */
+export function findingOf(
+  subject: Pick<Finding, 'nodeId' | 'incarnation' | 'why' | 'status'>,
+  { windowMs, own, peers }: Figures,
+  members: number,
+): Finding {
+  return {
+    ...subject,
+    windowMs: Math.max(1, Math.round(windowMs)),
+    // An answer is timed when it begins, and counted when it ends.
+    count: Math.max(own.count, own.timed),
+    failed: own.failed,
+    latencyMs: meanMs(own),
+    peers: { members, count: peers.count, failed: peers.failed, latencyMs: meanMs(peers) },
+  };
 }
 
 const meanMs = ({ timed, latencySumMs }: Tally): number =>

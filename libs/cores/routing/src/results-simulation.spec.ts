@@ -87,12 +87,9 @@ test.each(SEEDS)('one that needs 400 ms instead of 5 is named, gets few requests
   expect(named(traffic)).toEqual([]);
 });
 
-test('when all fail, all are named and all get requests; 4xx is no failure', () => {
+test('when all fail, all are named and all get requests; when all refuse, none is named', () => {
   const traffic = warm(3, 1);
-  traffic.run(
-    5000,
-    firstIs(() => ({ status: 404, latencyMs: 5 })),
-  );
+  traffic.run(5000, { perSecond: 100, answer: () => ({ status: 404, latencyMs: 5 }) });
   expect(named(traffic)).toEqual([]);
   const { requests } = traffic.run(10_000, { perSecond: 100, answer: () => FAILED });
   expect(Math.min(...requests)).toBeGreaterThan(200);

@@ -2,7 +2,8 @@ import type { MemberMark, MemberStatus } from '@muster/contracts';
 import fc from 'fast-check';
 import { type Candidate, tierOf, TIERS, weightOf } from './candidate.js';
 import { type Random, ROUTING_DEFAULTS } from './config.js';
-import { type ChooseRequest, Router } from './router.js';
+import { Router } from './router.js';
+import type { ChooseRequest } from './router-types.js';
 
 /** A linear congruential generator: the same seed gives the same run. */
 function seeded(seed: number): Random {

@@ -4,80 +4,21 @@
  * Draws two members by weight and takes the one with less work per weight, which spreads load without herding. If their
  * latencies differ clearly, it takes the one likely to answer first. New members start with a small weight. Members in
  * the caller's zone come first while they have room. Under a brake, the caller's own request outcomes decide. Members
- * that fail or are slow in comparison to their peers get test requests only, and those that answer 429 more often get
+ * that fail, refuse or are slow in comparison to their peers get test requests only, and those that answer 429 more often get
  * fewer requests. Pure: time and randomness are parameters, and the caller reports each outcome.
  */
-import { type Affinity, boundMember } from './affinity.js';
+import { boundMember } from './affinity.js';
 import { isSuccessStatus } from './answer-shares.js';
 import { type Candidate, type Tier, tierOf, TIERS, weightOf } from './candidate.js';
 import { type Random, ROUTING_DEFAULTS, type RoutingConfig } from './config.js';
 import { MemberRecord, type Outcome } from './member-record.js';
 import { type Finding, MemberResults } from './member-results.js';
+import { Outliers } from './outliers/outliers.js';
+import type { Choice, ChooseRequest, RequestResult, RequestTo, RoutingState } from './router-types.js';
 import { ServiceResults } from './service-results.js';
 import { Shortlist } from './shortlist.js';
 import { computeKeptShares } from './throttling.js';
 import { drawFraction, drawTwo, type Weighted } from './two-choices.js';
-
-export interface ChooseRequest {
-  readonly nowMs: number;
-  /** Zone of the caller; null: no preference. */
-  readonly zone: string | null;
-  /** Members that this request has been tried on. */
-  readonly tried: ReadonlySet<string>;
-  /** The view is so old that members it calls DOWN may have come back. */
-  readonly isViewStale: boolean;
-  /** The connection is long-lived, like a WebSocket. Such connections are spread evenly. */
-  readonly isLasting?: boolean;
-  /** The request has failed once, so it is not used as a test request. */
-  readonly isRetry?: boolean;
-  /** Keeps a caller at one member, whatever its load and zone, as long as it is in the best tier. */
-  readonly affinity?: Affinity | null;
-}
-
-/** A request to one boot of a member. */
-export interface RequestTo {
-  readonly nodeId: string;
-  readonly incarnation: number;
-  readonly nowMs: number;
-}
-
-/** What is known of a request beside its outcome. */
-export interface RequestResult extends RequestTo {
-  /** The response status. Default 200. */
-  readonly status?: number | undefined;
-  /** The key of its affinity, if it had one. */
-  readonly caller?: string | undefined;
-  /** Another member has had this request before. Default false. */
-  readonly isResent?: boolean | undefined;
-}
-
-export type Choice =
-  | { readonly kind: 'member'; readonly nodeId: string; readonly incarnation: number; readonly tier: Tier }
-  /** `tried`: members that were left out because this request has been tried on them. */
-  | { readonly kind: 'nobody'; readonly known: number; readonly tried: number };
-
-/** The routing state of one member at this caller. */
-export interface RoutingState {
-  readonly nodeId: string;
-  readonly incarnation: number;
-  /** Null: the member never gets requests. */
-  readonly tier: Tier | null;
-  /** Its share in comparison to others of its tier. 0..1. */
-  readonly weight: number;
-  /** Requests under way. Count. */
-  readonly inflight: number;
-  /** Connections that stay open for long. Count. */
-  readonly lasting: number;
-  /** Recent latency, after decay. Milliseconds. */
-  readonly latencyMs: number;
-  readonly isStalled: boolean;
-  /** What its results show; null if nothing. */
-  readonly trouble: Finding['why'] | null;
-  /** Half-open: the member gets single test requests to show that it has recovered. */
-  readonly isHalfOpen: boolean;
-  /** The member gets fewer requests, because it answers 429 more often than its peers. */
-  readonly isThrottling: boolean;
-}
 
 /** From this many members on, the choice is made among a sample. */
 const SHORTLIST_FROM = 32;
@@ -105,7 +46,11 @@ export class Router {
   /** Until this time, requests are known to exist on which a working member breaks off. */
   private requestsBreakUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(private readonly config: RoutingConfig = ROUTING_DEFAULTS) {}
+  private readonly outliers: Outliers;
+
+  constructor(private readonly config: RoutingConfig = ROUTING_DEFAULTS) {
+    this.outliers = new Outliers(config);
+  }
 
   /**
    * Takes a new view; `braked` are the members that a brake protects. Observations of a member are kept until it
@@ -118,7 +63,8 @@ export class Router {
   ): void {
     const sinceMs = this.candidates.length === 0 ? Number.NEGATIVE_INFINITY : nowMs;
     this.candidates = members;
-    this.routableCount = members.filter((member) => tierOf(member) === 'routable').length;
+    const routable = members.filter((member) => tierOf(member) === 'routable');
+    this.routableCount = routable.length;
     this.shortlist = null;
     this.braked = braked;
     this.byId = new Map(members.map((member) => [member.nodeId, member]));
@@ -127,14 +73,44 @@ export class Router {
       if (this.records.get(nodeId)?.incarnation !== incarnation)
         this.records.set(nodeId, this.newRecord(incarnation, sinceMs));
     for (const [nodeId, record] of this.doubted) if (this.records.get(nodeId) !== record) this.doubted.delete(nodeId);
+    this.outliers.update(new Set(routable.map(({ nodeId }) => nodeId)), (nodeId) => this.byId.get(nodeId)?.incarnation);
   }
 
   choose(request: ChooseRequest, random: Random): Choice {
+    const { route = '' } = request;
+    return (
+      (this.outliers.hasDoubts(route) ? this.chooseBesideOutliers(route, request, random) : null) ??
+      this.chooseByTier(request, random)
+    );
+  }
+
+  /** Null if no outlier is to be avoided. */
+  private chooseBesideOutliers(route: string, request: ChooseRequest, random: Random): Choice | null {
+    const { nowMs, tried } = request;
+    const isBound = (request.affinity ?? null) !== null;
+    const isUntried = (nodeId: string): boolean => !tried.has(nodeId) && this.isRoutable(nodeId);
+    const tested = isBound || request.isRetry === true ? null : this.outliers.takeTestRequest(route, nowMs, isUntried);
+    const candidate = tested === null ? undefined : this.byId.get(tested);
+    if (candidate !== undefined) return routableChoice(candidate);
+    const isThereRoom = (avoided: ReadonlySet<string>): boolean =>
+      this.candidates.some(
+        (other) => !avoided.has(other.nodeId) && isUntried(other.nodeId) && this.hasRoom(this.weigh(other, nowMs)),
+      );
+    const avoided = this.outliers.avoid({ route, nowMs, isBound, isThereRoom }, random);
+    if (avoided.size === 0) return null;
+    const choice = this.chooseByTier({ ...request, tried: new Set([...tried, ...avoided]) }, random);
+    if (choice.kind === 'member' && choice.tier === 'routable') return choice;
+    const lastResort = this.chooseByTier(request, random);
+    return lastResort.kind === 'member' && lastResort.tier === 'routable'
+      ? { ...lastResort, tier: 'ejected' }
+      : lastResort;
+  }
+
+  private chooseByTier(request: ChooseRequest, random: Random): Choice {
     if (this.doubted.size > 0) this.expire(request.nowMs);
     const affinity = request.affinity ?? null;
     const listed = affinity === null ? (this.forTestRequest(request) ?? this.fromShortlist(request, random)) : null;
-    if (listed !== null)
-      return { kind: 'member', nodeId: listed.nodeId, incarnation: listed.incarnation, tier: 'routable' };
+    if (listed !== null) return routableChoice(listed);
     const { tried } = request;
     const untried = tried.size === 0 ? this.candidates : this.candidates.filter(({ nodeId }) => !tried.has(nodeId));
     const tiers = this.byTier(untried, request.nowMs);
@@ -210,11 +186,19 @@ export class Router {
     // make a healthy member look worse than its peers.
     if (!isResent && (outcome === 'answered' || outcome === 'broken'))
       record.results.note(outcome === 'broken' ? null : status, nowMs, caller);
+    if (!isResent && outcome === 'answered')
+      this.outliers.note(request.route ?? '', { nodeId, incarnation: record.incarnation, nowMs, status, caller });
     if (!record.results.isQuiet) this.doubted.set(nodeId, record);
   }
 
-  /** Members that fail or are slow. If all fail, all are named, although none is taken out. */
+  /** Members that fail, refuse or are slow. If all fail, all are named, although none is taken out. */
   findings(nowMs: number): readonly Finding[] {
+    const failing = this.findFailing(nowMs);
+    const refusing = this.outliers.findings(nowMs);
+    return [...failing, ...refusing.filter(({ nodeId }) => failing.every((other) => other.nodeId !== nodeId))];
+  }
+
+  private findFailing(nowMs: number): readonly Finding[] {
     this.expire(nowMs);
     if (this.doubted.size === 0) return [];
     const serving = new Set(this.candidates.filter((one) => tierOf(one) === 'routable').map(({ nodeId }) => nodeId));
@@ -229,8 +213,13 @@ export class Router {
     return this.service.recentShare >= 0.5;
   }
 
-  /** Members that get no requests while a routable one is left, because of their results or their connections. */
+  /** Members that get no requests, or none of some route, while a routable one is left. */
   ejected(nowMs: number): ReadonlySet<string> {
+    return new Set([...this.ejectedEverywhere(nowMs), ...this.outliers.ejected(nowMs)]);
+  }
+
+  /** Members that are ejected for their errors or their connections. */
+  private ejectedEverywhere(nowMs: number): ReadonlySet<string> {
     let ejected = this.unconnectable(nowMs);
     for (const [nodeId, { results }] of this.doubted)
       if (results.errors.isPaused(nowMs) && this.isRoutable(nodeId)) ejected = new Set([...ejected, nodeId]);
@@ -373,7 +362,7 @@ export class Router {
   }
 
   private byTier(candidates: readonly Candidate[], nowMs: number): ReadonlyMap<Tier, readonly Weighted[]> {
-    const ejected = this.ejected(nowMs);
+    const ejected = this.ejectedEverywhere(nowMs);
     const tiers = new Map<Tier, Weighted[]>();
     for (const candidate of candidates) {
       const tier = ejected.has(candidate.nodeId) ? 'ejected' : this.effectiveTier(candidate, nowMs);
@@ -428,6 +417,13 @@ export class Router {
     return record?.incarnation === incarnation ? record : null;
   }
 }
+
+const routableChoice = ({ nodeId, incarnation }: Candidate): Choice => ({
+  kind: 'member',
+  nodeId,
+  incarnation,
+  tier: 'routable',
+});
 
 const bestWeight = (weighted: readonly Weighted[]): number =>
   weighted.reduce((best, { weight }) => Math.max(best, weight), 0);

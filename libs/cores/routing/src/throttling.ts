@@ -12,6 +12,7 @@ export interface Refusals {
   readonly unsuccessfulShare: number;
 }
 
+export const TOO_MANY_REQUESTS = 429;
 /** A throttling member keeps at least this share of its requests, so that it can show when it has room again. */
 const KEPT_SHARE_MIN = 0.1;
 /** A member loses this many points of its traffic for each point of 429 that it has more than its peers. */

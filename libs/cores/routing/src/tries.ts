@@ -11,7 +11,8 @@ import type { Random } from './config.js';
 import type { Doubt } from './pending-attempts.js';
 import type { RetryBudget } from './retry-budget.js';
 import { type FailedAttempt, type RetryPolicy, retryVerdict } from './retry-rule.js';
-import type { Choice, ChooseRequest, Router } from './router.js';
+import type { Router } from './router.js';
+import type { Choice, ChooseRequest } from './router-types.js';
 
 export interface TriesOptions {
   readonly router: Pick<Router, 'choose' | 'isFailing'>;
@@ -24,6 +25,7 @@ export interface TriesOptions {
   readonly policy?: RetryPolicy | undefined;
   readonly affinity?: Affinity | null;
   readonly isLasting?: boolean;
+  readonly route?: ChooseRequest['route'];
   /** Members that must not get this request. */
   readonly excluded?: ReadonlySet<string> | undefined;
   /** `excluded` and more: the first try leaves them out, as long as another member is routable. */
@@ -69,6 +71,11 @@ export class Tries {
   /** Members that were tried. Count. */
   get count(): number {
     return this.tried.size;
+  }
+
+  /** To be reported with each outcome. */
+  get route(): string | undefined {
+    return this.options.route;
   }
 
   /** Whether another member has had the request before the current attempt. Read it when the attempt begins. */
@@ -137,15 +144,15 @@ export class Tries {
 
   private findMember(moment: Moment): Chosen | null {
     if (this.tried.size >= TRIES_MAX || this.tried.size - this.unreached >= SENT_MAX) return null;
-    const { router, random, zone, excluded, avoided, affinity = null, isLasting = false } = this.options;
+    const { router, random, zone, route, excluded, avoided, affinity = null, isLasting = false } = this.options;
     const { nowMs, isViewStale } = moment;
     const isRetry = this.tried.size > 0;
     if (avoided !== undefined && !isRetry) {
-      const first = router.choose({ nowMs, isViewStale, zone, tried: avoided, affinity, isLasting }, random);
+      const first = router.choose({ nowMs, isViewStale, zone, route, tried: avoided, affinity, isLasting }, random);
       if (first.kind === 'member' && first.tier === 'routable') return first;
     }
     const tried = excluded === undefined ? this.tried : isRetry ? new Set([...excluded, ...this.tried]) : excluded;
-    const choice = router.choose({ nowMs, isViewStale, zone, tried, isRetry, affinity, isLasting }, random);
+    const choice = router.choose({ nowMs, isViewStale, zone, route, tried, isRetry, affinity, isLasting }, random);
     return choice.kind === 'member' ? choice : null;
   }
 }

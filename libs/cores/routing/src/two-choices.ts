@@ -41,9 +41,12 @@ export function drawTwo(
   // A member that refuses or fails at once always looks idle and fast. It gets no more than round robin would give it:
   // it never wins as the second draw, and passes on what it gains from peers that are avoided or weigh less.
   if (succeedsLess(second, first, nowMs)) return first.candidate;
-  const isPassedOn =
-    succeedsLess(first, second, nowMs) && drawFraction(random) * first.weight > sumWeights(members) / memberCount;
-  return isPassedOn || isSooner(second, first, occasion, config) ? second.candidate : first.candidate;
+  if (!succeedsLess(first, second, nowMs))
+    return isSooner(second, first, occasion, config) ? second.candidate : first.candidate;
+  // Nor does it get less than round robin unless it is clearly slower, because its refusals may be right.
+  const isPassedOn = drawFraction(random) * first.weight > sumWeights(members) / memberCount;
+  const isSlower = !areDelaysAlike(first, second, nowMs, config) && isSooner(second, first, occasion, config);
+  return isPassedOn || isSlower ? second.candidate : first.candidate;
 }
 
 function succeedsLess(member: Weighted, rival: Weighted, nowMs: number): boolean {
@@ -55,12 +58,15 @@ function succeedsLess(member: Weighted, rival: Weighted, nowMs: number): boolean
 function isSooner(member: Weighted, rival: Weighted, { nowMs, isLasting }: Occasion, config: RoutingConfig): boolean {
   const workPerWeight = ({ record, weight }: Weighted): number =>
     (record.inflight + (isLasting ? record.lasting : 0)) / weight;
-  const delayMs = member.record.delayMs(nowMs, config);
-  const rivalDelayMs = rival.record.delayMs(nowMs, config);
-  const areDelaysAlike = Math.max(delayMs, rivalDelayMs) <= Math.min(delayMs, rivalDelayMs) * config.latencyRatioMin;
-  if (areDelaysAlike) return workPerWeight(member) < workPerWeight(rival);
+  if (areDelaysAlike(member, rival, nowMs, config)) return workPerWeight(member) < workPerWeight(rival);
   // Each request in flight adds the member's delay to the expected wait.
-  return (workPerWeight(member) + 1) * delayMs < (workPerWeight(rival) + 1) * rivalDelayMs;
+  const waitMs = (either: Weighted): number => (workPerWeight(either) + 1) * either.record.delayMs(nowMs, config);
+  return waitMs(member) < waitMs(rival);
+}
+
+function areDelaysAlike(member: Weighted, rival: Weighted, nowMs: number, config: RoutingConfig): boolean {
+  const [delayMs, rivalDelayMs] = [member.record.delayMs(nowMs, config), rival.record.delayMs(nowMs, config)];
+  return Math.max(delayMs, rivalDelayMs) <= Math.min(delayMs, rivalDelayMs) * config.latencyRatioMin;
 }
 
 /** Returns a weighted random member other than `except`, or null if there is none. */

@@ -35,11 +35,11 @@ export function listBreaches(seed: number): Breach[] {
   if (healthyLoads.some((load) => Math.abs(load - meanLoad) > IMBALANCE_MAX * meanLoad))
     add('balance', `healthy members get ${healthyLoads.join(', ')} requests`);
   for (const index of routed.named)
-    if (neverFails(mix, index)) add('naming', `member ${index} is named, although it never fails and is not slow`);
+    if (neverFails(mix, index)) add('naming', `member ${index} is named, although it is healthy`);
   return breaches;
 }
 
 function neverFails({ members, badKind, badShare }: Mix, index: number): boolean {
   const hasFailingRequests = badShare > 0 && (badKind === 'error' || badKind === 'drop');
-  return !hasFailingRequests && ['healthy', 'refusing', 'throttling'].includes(members[index]?.behaviour ?? '');
+  return !hasFailingRequests && members[index]?.behaviour === 'healthy';
 }

@@ -3,7 +3,7 @@
  * the same times, and retry by the same rules, so only the choice of a member differs.
  */
 import { type Candidate, type Choice, RetryBudget, Router, Tries } from '../src/index.js';
-import type { ChooseRequest } from '../src/router.js';
+import type { ChooseRequest } from '../src/router-types.js';
 import { type BadKind, type Behaviour, type Mix, type MixMember, seededFractions } from './mix.js';
 import { seeded } from './traffic.js';
 

@@ -7,6 +7,7 @@ import {
   type AgedMoment,
   type Chosen,
   type Doubt,
+  formatRule,
   type Outcome,
   type Random,
   type Tier,
@@ -196,6 +197,7 @@ export class Caller {
     // The view may change while the call waits for an instance.
     const tagged = {
       ...options,
+      route: formatRule(rule),
       get excluded() {
         return selectionOf(route, rule)?.excluded;
       },
@@ -215,7 +217,7 @@ export class Caller {
     const { route, instance, chosen, carrier, limits } = plan;
     const { nodeId, incarnation } = chosen;
     const { router } = route;
-    const { isResent } = plan.tries;
+    const { isResent, route: routeName } = plan.tries;
     const startedMs = performance.now();
     let status = 200;
     let isUnanswered = true;
@@ -234,7 +236,15 @@ export class Caller {
     release();
     if (attempt.streamEnd === null) forgetTransfer();
     else void attempt.streamEnd.then(forgetTransfer);
-    router.finished({ nodeId, incarnation, nowMs: performance.now(), outcome: outcomeOf(result), status, isResent });
+    router.finished({
+      nodeId,
+      incarnation,
+      nowMs: performance.now(),
+      outcome: outcomeOf(result),
+      status,
+      isResent,
+      route: routeName,
+    });
     return { result, status };
   }
 
