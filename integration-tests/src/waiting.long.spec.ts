@@ -152,7 +152,7 @@ test(
       writeFileSync(routesFile, 'routes: [{ prefix: /shop, service: shop, allow: anyone }]');
       const gateway = await cluster.startGateway({
         nodeId: 'gateway-2',
-        env: { MUSTER_GATEWAY_ROUTES_FILE: routesFile },
+        env: { MUSTER_GATEWAY_ROUTES_FILE: routesFile, MUSTER_GATEWAY_STREAMS_MAX: '2000' },
       });
       const url = `${gateway.url}/shop`;
       const quick = async (): Promise<string> => (await fetch(`${url}/`)).text();

@@ -47,7 +47,7 @@ const gateway = z.strictObject({
     raising: 'More requests a second while cores are free; more memory.',
   }),
   connectTimeoutMs: z.int().min(50).max(60_000).default(1000).meta({
-    doc: 'Longest wait for a connection to a member, after which another one is tried.',
+    doc: 'Longest wait for a connection to a member that shows no other sign of life, after which another one is tried. The lookup of its name does not count.',
     unit: 'ms',
     range: '50 to 60000',
     raising: 'Slow networks are waited for; lost hosts cost more.',
@@ -70,14 +70,16 @@ const gateway = z.strictObject({
     range: '500 to 3600000',
     raising: 'Slow streams live longer.',
   }),
-  inflightMax: z.int().min(1).max(100_000).default(1000).meta({
-    doc: 'Maximum number of proxied requests in flight, streams not counted; further ones get 503. One service can take nine tenths.',
+  inflightMax: z.int().min(1).max(100_000).optional().meta({
+    doc: 'Maximum number of proxied requests in flight; further ones get 503. One service can take nine tenths. If it is set, streams are not counted.',
+    defaultDoc: '[what memory and open files allow](gateway.md#limits-of-requests-and-streams)',
     unit: 'count',
     range: '1 to 100000',
     raising: 'More memory and more load on members.',
   }),
-  streamsMax: z.int().min(0).max(1_000_000).default(2000).meta({
+  streamsMax: z.int().min(0).max(1_000_000).optional().meta({
     doc: 'Maximum number of event streams, long polls and other requests that last. One service can take nine tenths.',
+    defaultDoc: 'what memory and open files allow',
     unit: 'count',
     range: '0 to 1000000',
     raising: 'More memory, and two more open files for each.',
@@ -89,7 +91,7 @@ const gateway = z.strictObject({
     raising: '`connectionsPerMember` holds for slow requests too; long polls delay other requests.',
   }),
   queueTimeoutMs: z.int().min(50).max(600_000).default(15_000).meta({
-    doc: 'Longest wait for one of the `connectionsPerMember`, after which the request gets 503.',
+    doc: 'Longest wait for one of the `connectionsPerMember`, after which the request gets 503, and for a busy member to accept a connection.',
     unit: 'ms',
     range: '50 to 600000',
     raising: 'Longer bursts pass; callers learn of an overload later.',
@@ -112,8 +114,9 @@ const gateway = z.strictObject({
     range: '0 to 6000',
     raising: 'More of them end by themselves; a shutdown takes longer.',
   }),
-  connectionsPerMember: z.int().min(1).max(10_000).default(64).meta({
-    doc: 'Requests at one member at once, streams not counted; further ones wait.',
+  connectionsPerMember: z.int().min(1).max(10_000).optional().meta({
+    doc: 'Requests at one member at once, streams not counted; further ones wait. It takes the place of the measured limit.',
+    defaultDoc: 'no fixed limit',
     unit: 'count',
     range: '1 to 10000',
     raising: 'More parallel load on a member.',

@@ -8,8 +8,10 @@ import {
 } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import type { MemberStatusView } from '@muster/contracts';
+import { ClientTls } from '@muster/net';
 import { Registry } from 'prom-client';
 import type { Callers } from '../src/access/caller.js';
+import { connectorFor } from '../src/connector.js';
 import { Proxy, type ProxyOptions } from '../src/proxy/proxy.js';
 import type { Route } from '../src/routes/route.js';
 import { RouteTable } from '../src/routes/route-table.js';
@@ -24,6 +26,7 @@ export interface Answer {
 
 /** Routes beside the built-in ones, and who callers are. */
 export interface Behind {
+  readonly connect?: ProxyOptions['connect'];
   readonly routes?: readonly Route[];
   readonly isLocal?: boolean;
   readonly viewAgeMs?: number;
@@ -42,8 +45,8 @@ export class ProxyUnderTest {
 
   static async start(
     members: readonly MemberStatusView[],
-    limits: Partial<ProxyOptions['limits']> = {},
-    { routes = [], isLocal = true, viewAgeMs = 0, callers = NOBODY }: Behind = {},
+    limits: Partial<ProxyOptions['limits']> & { readonly connectTimeoutMs?: number } = {},
+    { routes = [], isLocal = true, viewAgeMs = 0, callers = NOBODY, connect }: Behind = {},
   ): Promise<ProxyUnderTest> {
     const metrics = new Registry();
     const ways: string[] = [];
@@ -55,12 +58,9 @@ export class ProxyUnderTest {
       proxies: ['127.0.0.1'],
       // Long timeouts tolerate a stalled machine. Tests of timeouts set their own.
       limits: {
-        connectTimeoutMs: 30_000,
         headersTimeoutMs: 30_000,
         bodyTimeoutMs: 30_000,
-        connectionsPerMember: 16,
-        inflightMax: 1000,
-        streamsMax: 1000,
+        places: { count: 1000, bound: 'memory' },
         streamAfterMs: 30_000,
         queueTimeoutMs: 30_000,
         viewStaleMs: 30_000,
@@ -70,6 +70,7 @@ export class ProxyUnderTest {
         upgradeDrainMs: 0,
         ...limits,
       },
+      connect: connect ?? connectorFor(new ClientTls(), limits.connectTimeoutMs ?? 30_000),
       zone: 'default',
       viewAgeMs: () => viewAgeMs,
       onReachability: ({ nodeId }, way) => ways.push(`${nodeId} ${way}`),

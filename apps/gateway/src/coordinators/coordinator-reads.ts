@@ -5,7 +5,7 @@
  */
 import type { Readable } from 'node:stream';
 import { READ_HEADERS } from '@muster/contracts';
-import { ClientTls, tlsFault } from '@muster/net';
+import { ClientTls, CONNECT_TIMEOUT, tlsFault } from '@muster/net';
 import { AppError } from '@muster/service-host';
 import { Counter, type Registry } from 'prom-client';
 import { Agent, type Dispatcher } from 'undici';
@@ -166,7 +166,7 @@ export class CoordinatorReads implements ConsistentReads {
 /** Whether the request failed before it had a connection. */
 const wasUnsent = (error: Error): boolean =>
   'code' in error &&
-  ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH', 'UND_ERR_CONNECT_TIMEOUT'].includes(
+  ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH', CONNECT_TIMEOUT].includes(
     String(error.code),
   );
 

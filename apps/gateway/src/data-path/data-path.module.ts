@@ -58,10 +58,10 @@ const PARTS = [SERVICE_CONFIG, SERVICE_HOST, MEMBERSHIP_VIEW, RouteSource, Reach
         routes: RouteSource,
         { onReachability }: ReachabilityWatch,
         callers: Callers,
-        { shared }: ProxyThreads,
+        { shared, places }: ProxyThreads,
       ) =>
         new Proxy({
-          ...proxySettings(config, logger),
+          ...proxySettings(config, places, logger),
           routes,
           callers,
           shared,

@@ -10,6 +10,7 @@ import {
   type OnModuleInit,
 } from '@nestjs/common';
 import { Proxy } from '../proxy/proxy.js';
+import { shedTotals } from '../proxy/shed-tally.js';
 import { ReachabilityWatch } from '../reachability/reachability-watch.js';
 import { ProxyThreads } from '../threads/proxy-threads.js';
 import { strongestFindings } from '../threads/totals.js';
@@ -54,6 +55,7 @@ export class DataPath implements OnModuleInit, BeforeApplicationShutdown, OnAppl
     agent.registerCheck('view', () => view.readiness());
     agent.reportUnreached(() => reachability.unreached());
     agent.reportCalls(() => [...proxy.unserved.reports(performance.now()), ...threads.unserved()]);
+    agent.reportShed(() => shedTotals([...proxy.shed.reports(performance.now()), ...threads.shed()]));
     agent.reportFaulted(() => strongestFindings([...proxy.findings(), ...threads.findings()]));
   }
 

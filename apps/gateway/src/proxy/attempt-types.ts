@@ -1,5 +1,6 @@
 /** What one attempt to pass a request to a member needs, and how it can end. */
 import type { Duplex } from 'node:stream';
+import type { Shortage } from './gate.js';
 import type { MemberPool } from './member-pool.js';
 import type { RequestContext } from './request-context.js';
 
@@ -12,8 +13,11 @@ export interface AttemptInput {
   readonly eventPauseMsMax: number;
   readonly httpUrl: string;
   readonly member: { readonly nodeId: string; readonly tier: string };
-  /** Called when an answer begins. False drops the answer, because another member is tried. */
-  readonly onHead: (statusCode: number) => boolean;
+  /**
+   * Called when an answer begins, with the time at which the request went out on its connection. False drops the
+   * answer, because another member is tried.
+   */
+  readonly onHead: (statusCode: number, sentAtMs: number) => boolean;
 }
 
 export type AttemptResult =
@@ -24,8 +28,8 @@ export type AttemptResult =
   /** The answer was dropped for its status. The client has no response yet. */
   | { readonly kind: 'dropped'; readonly statusCode: number; readonly fault: string }
   | { readonly kind: 'client-gone' }
-  /** No connection became free in time, or no stream may be opened. The client has no response yet. */
-  | { readonly kind: 'no-room'; readonly of: 'connections' | 'streams' }
+  /** The gateway lacks something of its own, which is no fault of the member. The client has no response yet. */
+  | { readonly kind: 'no-room'; readonly shortage: Shortage }
   /** The body exceeds the route's limit. The client has no response yet. */
   | { readonly kind: 'body-too-large' }
   | {

@@ -10,6 +10,7 @@ import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { unmappedIp } from '@muster/base';
 import type { Span } from '@muster/base';
+import { CONNECT_TIMEOUT, ownShortageOf } from '@muster/net';
 import type { Transfer } from '@muster/routing';
 import type { Dispatcher } from 'undici';
 import { withoutOwnCookies } from '../access/own-cookies.js';
@@ -36,7 +37,7 @@ export interface Attempt extends Transfer {
 
 const SHORT_BODY_BYTES = 8192;
 const EVENT_STREAM = /^text\/event-stream/i;
-const TIMEOUT_CODES = new Set(['UND_ERR_HEADERS_TIMEOUT', 'UND_ERR_CONNECT_TIMEOUT']);
+const TIMEOUT_CODES = new Set(['UND_ERR_HEADERS_TIMEOUT', CONNECT_TIMEOUT]);
 
 export function attempt(input: AttemptInput): Attempt {
   return new StreamingHandler(input, startSpan(input));
@@ -80,6 +81,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   private isSettled = false;
   private controller: Dispatcher.DispatchController | null = null;
   private statusCode: number | null = null;
+  private sentAtMs = 0;
   private isClientGone: boolean;
   /** The whole response has arrived, so a later failure of the connection does not matter. */
   private isComplete = false;
@@ -109,14 +111,17 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
       this.timer = setTimeout(this.onLasting, input.streamAfterMs);
       dispatch(connection, input, this, span);
     });
-    this.timer ??= setTimeout(() => this.finish({ kind: 'no-room', of: 'connections' }), input.queueTimeoutMs);
+    this.timer ??= setTimeout(
+      () => this.finish({ kind: 'no-room', shortage: { reason: 'connections-per-member' } }),
+      input.queueTimeoutMs,
+    );
   }
 
   /**
    * Counts a long poll, download or slow request as a stream. While the stream limit is reached, it stays a request.
    */
   private readonly onLasting = (): void => {
-    if (this.wasSent && this.input.context.becomeStream()) this.input.pool.uncount(this.lease);
+    if (this.wasSent && this.input.context.becomeStream() === null) this.input.pool.uncount(this.lease);
     else this.timer?.refresh();
   };
 
@@ -138,10 +143,18 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     return this.controller !== null;
   }
 
-  /** Settles at once: a request that is queued for a connection to a frozen member cannot be aborted yet. */
+  /**
+   * Settles at once: a request that waits for a connection to a frozen member cannot be aborted yet. Its time in the
+   * gateway's own queue is no fault of the member.
+   */
   callOff({ isFault, fault }: { readonly isFault: boolean; readonly fault: string }): void {
     if (!this.isWaiting) return;
-    this.finish({ kind: 'called-off', wasSent: this.wasSent, isFault, fault });
+    this.finish({
+      kind: 'called-off',
+      wasSent: this.wasSent,
+      isFault: isFault && this.lease.connection !== null,
+      fault,
+    });
     this.controller?.abort(new Error(fault));
   }
 
@@ -159,6 +172,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.controller = controller;
+    this.sentAtMs = performance.now();
     if (this.isClientGone) controller.abort(new Error('the client went away'));
     else if (this.isSettled) controller.abort(new Error('called off before it was sent'));
   }
@@ -171,7 +185,8 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   ): void {
     // The stream has no other listener now, and an unhandled error would end the process.
     stream.on('error', () => stream.destroy());
-    this.input.onHead(101);
+    this.input.onHead(101, this.sentAtMs);
+    this.input.context.onAnswer();
     if (this.isSettled || this.isClientGone) stream.destroy();
     this.finish(
       this.isClientGone ? { kind: 'client-gone' } : { kind: 'upgraded', rawHeaders: rawHeadersOf(controller), stream },
@@ -188,17 +203,19 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     // 103 and its like are hints; the answer is still to come.
     if (statusCode < 200) return;
     const { context, member, httpUrl, onHead } = this.input;
-    if (!onHead(statusCode)) {
+    if (!onHead(statusCode, this.sentAtMs)) {
       const fault = `it answered ${statusCode}`;
       this.finish({ kind: 'dropped', statusCode, fault });
       return controller.abort(new Error(fault));
     }
     const isEventStream = EVENT_STREAM.test(headers['content-type'] ?? '');
-    if (isEventStream && !context.becomeStream()) {
-      this.finish({ kind: 'no-room', of: 'streams' });
+    const shortage = isEventStream ? context.becomeStream() : null;
+    if (shortage !== null) {
+      this.finish({ kind: 'no-room', shortage });
       return controller.abort(new Error('too many streams'));
     }
     this.statusCode = statusCode;
+    context.onAnswer();
     const raw = rawHeadersOf(controller);
     const setsCookie = headers['set-cookie'] !== undefined;
     const forwarded = responseHeaders(setsCookie ? withoutOwnCookies(raw, context.sessionCookie) : raw, member);
@@ -252,6 +269,8 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     if (this.statusCode !== null) response.destroy();
     if (bodyUse.isTooLarge) return this.finish({ kind: 'body-too-large' });
     if (this.statusCode !== null) return this.finish({ kind: 'answered', statusCode: this.statusCode, isWhole: false });
+    const reason = this.wasSent ? null : ownShortageOf(error);
+    if (reason !== null) return this.finish({ kind: 'no-room', shortage: { reason } });
     const code = 'code' in error ? String(error.code) : '';
     this.finish({
       kind: 'failed',

@@ -1,5 +1,7 @@
+import type { PlaceCount } from '@muster/routing';
+
 /** A count that all threads of a gateway share, so that a limit holds for the whole process. */
-export class Occupancy {
+export class Occupancy implements PlaceCount {
   private readonly cell: Int32Array;
 
   constructor(memory = sharedCount()) {

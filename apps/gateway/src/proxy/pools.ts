@@ -4,14 +4,15 @@
  * Requests in flight on such a pool run to completion.
  */
 import type { MemberStatusView } from '@muster/contracts';
-import { buildConnector, Client } from 'undici';
+import { Client } from 'undici';
+import type { Connector } from '../connector.js';
 import { MemberPool } from './member-pool.js';
 import { toleratingContinue } from './unrequested-continue.js';
 
 export interface PoolLimits {
-  readonly connectTimeoutMs: number;
+  readonly queueTimeoutMs: number;
   readonly headersTimeoutMs: number;
-  readonly connectionsPerMember: number;
+  readonly connectionsPerMember?: number | undefined;
 }
 
 /** For servers that announce none, below gunicorn's idle time of 2 s: requests can be lost if the server closes first. Milliseconds. */
@@ -30,10 +31,9 @@ interface Kept {
 export class Pools {
   private readonly kept = new Map<string, Kept>();
 
-  /** `connect`: a custom connector, such as one for TLS. */
   constructor(
     private readonly limits: PoolLimits,
-    private readonly connect?: buildConnector.connector,
+    private readonly connect: Connector,
   ) {}
 
   /** The pool for a member that answers HTTP. */
@@ -41,18 +41,19 @@ export class Pools {
     const known = this.kept.get(member.nodeId);
     if (known !== undefined && isSame(known, member)) return known.pool;
     if (known !== undefined) this.letGo(member.nodeId, known);
-    const { connectTimeoutMs, headersTimeoutMs, connectionsPerMember } = this.limits;
+    const { queueTimeoutMs, headersTimeoutMs, connectionsPerMember } = this.limits;
     const { origin } = new URL(member.httpUrl);
+    const mayWait = (beganMs: number): boolean => performance.now() - beganMs < queueTimeoutMs && pool.isBusy(beganMs);
     const options = {
       pipelining: 1,
       maxHeaderSize: RESPONSE_HEADERS_MAX,
-      connect: toleratingContinue(this.connect ?? buildConnector({ timeout: connectTimeoutMs })),
+      connect: toleratingContinue((to, callback) => this.connect(to, callback, mayWait)),
       headersTimeout: headersTimeoutMs,
       bodyTimeout: 0,
       keepAliveTimeout: KEEP_ALIVE_MS,
       keepAliveMaxTimeout: KEEP_ALIVE_MS_MAX,
     };
-    const pool = new MemberPool(() => new Client(origin, options), connectionsPerMember);
+    const pool: MemberPool = new MemberPool(() => new Client(origin, options), connectionsPerMember);
     this.kept.set(member.nodeId, { incarnation: member.incarnation, httpUrl: member.httpUrl, pool });
     return pool;
   }

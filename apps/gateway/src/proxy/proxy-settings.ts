@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { tokenSource } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import { ClientTls } from '@muster/net';
+import type { Places } from '@muster/routing';
 import { anonymousCheck, isLoopback, ownNamesOf } from '@muster/service-host';
 import type { GatewayConfig } from '../config.js';
 import { connectorFor } from '../connector.js';
@@ -10,23 +11,26 @@ import { sessionCookieOf } from '../sign-in/credential-reader.js';
 import type { ProxyOptions } from './proxy.js';
 
 /** Includes the main thread. Each needs at least one connection to a member. */
-export const threadCountOf = ({ threads, connectionsPerMember }: GatewayConfig['gateway']): number =>
+export const threadCountOf = ({ threads, connectionsPerMember = Infinity }: GatewayConfig['gateway']): number =>
   Math.min(threads === 0 ? availableParallelism() : threads, connectionsPerMember);
 
 export function proxySettings(
   config: GatewayConfig,
+  places: Places,
   logger: Logger,
 ): Pick<
   ProxyOptions,
   'isLocal' | 'limits' | 'connect' | 'zone' | 'token' | 'sessionCookie' | 'proxies' | 'ownNames' | 'whyNotAnonymous'
 > {
   const { gateway } = config;
+  const [threadCount, { connectionsPerMember }] = [threadCountOf(gateway), gateway];
   return {
     isLocal: isLoopback(config.http.host),
     limits: {
       ...gateway,
-      threadCount: threadCountOf(gateway),
-      connectionsPerMember: Math.floor(gateway.connectionsPerMember / threadCountOf(gateway)),
+      places,
+      threadCount,
+      connectionsPerMember: connectionsPerMember && Math.floor(connectionsPerMember / threadCount),
     },
     connect: connectorFor(new ClientTls(config.tls), gateway.connectTimeoutMs),
     sessionCookie: sessionCookieOf(config),

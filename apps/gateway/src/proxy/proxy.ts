@@ -6,7 +6,7 @@ import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Brake, ErrorBody, MemberStatusView } from '@muster/contracts';
 import { listTakenNames, nameMembers } from '@muster/membership';
-import type { Finding } from '@muster/routing';
+import { type Finding, routeName, type Ticket } from '@muster/routing';
 import {
   type AnonymousCheck,
   AppError,
@@ -26,27 +26,18 @@ import type { RouteSource } from '../routes/route-source.js';
 import { signInFor } from '../sign-in/next-target.js';
 import { type CallCount, CallTally } from './call-tally.js';
 import { atEndOfTurn } from './end-of-turn.js';
-import { FairLimit } from './fair-limit.js';
+import { Gate, type GateLimits, type Shortage } from './gate.js';
 import { upgradeHead } from './headers.js';
 import { Occupancy, type SharedCounts } from './occupancy.js';
 import { passAt } from './pass-at.js';
 import type { RequestContext } from './request-context.js';
 import { ProxyMetrics } from './proxy-metrics.js';
 import { RefusalPace } from './refusal-pace.js';
-import {
-  bodyTooLarge,
-  closedService,
-  noRoom,
-  noUpgrade,
-  nobody,
-  overloaded,
-  refuse,
-  refuseRest,
-  unanswered,
-} from './refusals.js';
+import { bodyTooLarge, closedService, ENDING, nobody, refuse, refuseRest, shed, unanswered } from './refusals.js';
 import { hasBody } from './request-body.js';
 import { type RoutesView, routesView } from './routes-view.js';
 import { Sender, type SenderLimits, type SenderOptions, type Sent } from './sender.js';
+import { ShedTally } from './shed-tally.js';
 import { type TunnelLimits, Tunnels } from './tunnels.js';
 import { UnservedTally } from './unserved-tally.js';
 
@@ -62,8 +53,7 @@ export interface ProxyOptions extends SenderOptions {
   readonly whyNotAnonymous?: AnonymousCheck;
   /** The gateway's own token. */
   readonly token?: () => string | undefined;
-  readonly limits: SenderLimits &
-    TunnelLimits & { readonly inflightMax: number; readonly streamsMax: number; readonly threadCount?: number };
+  readonly limits: SenderLimits & TunnelLimits & GateLimits;
   /** Makes the limits count the proxies of other threads too. */
   readonly shared?: SharedCounts;
   readonly metrics: Registry;
@@ -74,6 +64,12 @@ interface Upgrade {
   readonly protocol: string;
   readonly client: Socket;
   readonly head: Buffer;
+}
+
+interface Admitted extends Pick<RequestContext, 'route' | 'path' | 'request' | 'response' | 'caller'> {
+  readonly upgrade: Upgrade | null;
+  readonly ticket: Ticket;
+  readonly startedMs: number;
 }
 
 /** An error listener. Without one, a client that disconnects while nothing is sent would cause an uncaught error. */
@@ -93,8 +89,10 @@ const ownAddressOf = ({ headers, socket }: IncomingMessage): string | undefined 
 
 export class Proxy {
   readonly unserved = new UnservedTally();
-  private readonly requests: FairLimit;
-  private readonly streams: FairLimit;
+  readonly shed = new ShedTally();
+  private readonly gate: Gate;
+  private inflightCount = 0;
+  private streamCount = 0;
   private readonly refusalPace = new RefusalPace();
   private readonly calls = new CallTally();
   private readonly sender: Sender;
@@ -108,15 +106,13 @@ export class Proxy {
     this.dropForeignForwarded = forwardedFilter(options.proxies ?? [], options.logger);
     this.sender = new Sender(options, () => this.metrics);
     this.metrics = new ProxyMetrics(options.metrics, {
-      inflight: () => this.requests.count + this.streams.count,
-      streams: () => this.streams.count,
+      inflight: () => this.inflightCount,
+      streams: () => this.streamCount,
       callPairs: () => this.calls.size,
       ejected: () => this.sender.ejected(performance.now()),
     });
     this.tunnels = new Tunnels(options.limits, options.metrics, new Occupancy(options.shared?.upgrades));
-    const { inflightMax, streamsMax, threadCount = 1 } = options.limits;
-    this.requests = new FairLimit(new Occupancy(options.shared?.requests), inflightMax, threadCount);
-    this.streams = new FairLimit(new Occupancy(options.shared?.streams), streamsMax, threadCount);
+    this.gate = new Gate(options.limits, options.shared);
   }
 
   /** The configured routes, with the names that Muster's own services have in the current view. */
@@ -228,7 +224,6 @@ export class Proxy {
   ): Promise<void> {
     request.on('error', ignore);
     response.on('error', ignore);
-    let place = null as FairLimit | null;
     const startedMs = performance.now();
     const { route, ifUnknown } = this.narrow(matched, request);
     const { service } = route;
@@ -237,16 +232,33 @@ export class Proxy {
       const callerLookup = route.allow === 'anyone' ? undefined : this.options.callers.caller(request);
       const caller = callerLookup instanceof Promise ? await callerLookup : callerLookup;
       if (caller === undefined && ifUnknown !== null) return refuse(response, errorResponse(ifUnknown).body);
-      const refusal = this.whyRefused(route, request, caller) ?? (upgrade === null ? null : this.whyNoUpgrade());
+      const refusal = this.whyRefused(route, request, caller) ?? (upgrade === null ? null : this.whyNoUpgrade(service));
       const location = refusal?.statusCode === 401 ? signInFor(request) : null;
       if (location !== null) return void response.writeHead(303, { location, 'cache-control': 'no-store' }).end();
       if (refusal !== null) return refuse(response, refusal);
-      if (!this.requests.enter(service)) {
+      const ticket = this.gate.admit(service, routeName(request.method ?? '', request.url ?? '/'), performance.now());
+      if ('reason' in ticket) {
         this.metrics.count(service, 'refused');
-        return this.refusalPace.send(() => refuse(response, overloaded(this.options.limits.inflightMax)));
+        const body = this.noteShed(service, ticket);
+        return this.refusalPace.send(() => refuse(response, body));
       }
-      place = this.requests;
       this.calls.count(service, caller?.token?.name, ownAddressOf(request), startedMs);
+      await this.forward({ route, path, request, response, caller, upgrade, ticket, startedMs });
+    } catch (error) {
+      // The caller lookup is unavailable.
+      if (error instanceof AppError) return refuse(response, errorResponse(error).body);
+      this.options.logger.error({ err: error, service }, 'the proxy itself failed');
+      this.metrics.count(service, 'broken');
+      refuse(response, this.noteShed(service, { reason: 'internal' }));
+    }
+  }
+
+  private async forward(admitted: Admitted): Promise<void> {
+    const { route, path, request, response, caller, upgrade, ticket, startedMs } = admitted;
+    const { service } = route;
+    let [isStream, wasGivenUp] = [false, false];
+    this.inflightCount += 1;
+    try {
       const context: RequestContext = {
         route,
         path,
@@ -266,30 +278,32 @@ export class Proxy {
         upgrade: upgrade?.protocol ?? null,
         triedCount: 0,
         becomeStream: () => {
-          if (place === this.streams) return true;
-          if (!this.streams.enter(service)) return false;
-          this.requests.leave(service);
-          place = this.streams;
-          return true;
+          if (!ticket.becomeStream()) return this.gate.streamShortage;
+          if (!isStream) this.streamCount += 1;
+          isStream = true;
+          return null;
         },
+        onAnswer: () => ticket.answered(performance.now()),
       };
       // Any answer may turn out to be a stream. `Tunnels` checks upgraded connections.
       if (context.isStillAllowed !== null && upgrade === null) whileAllowed(response, context.isStillAllowed);
       if (!request.complete) liftRequestTimeout(response);
-      const outcome = this.conclude(context, await this.sender.send(context), upgrade);
-      this.metrics.count(service, outcome);
-    } catch (error) {
-      // The caller lookup is unavailable.
-      if (error instanceof AppError) return refuse(response, errorResponse(error).body);
-      this.options.logger.error({ err: error, service }, 'the proxy itself failed');
-      this.metrics.count(service, 'broken');
-      refuse(response, { statusCode: 500, code: 'INTERNAL', message: 'the gateway failed; its log has the reason' });
+      const sent = await this.sender.send(context);
+      wasGivenUp = sent.kind === 'client-gone' || (sent.kind === 'unanswered' && sent.wasSent && sent.isTimeout);
+      this.metrics.count(service, this.conclude(context, sent, upgrade));
     } finally {
-      if (place !== null) {
-        place.leave(service);
-        this.metrics.seconds.observe({ service }, (performance.now() - startedMs) / 1000);
-      }
+      const nowMs = performance.now();
+      ticket.end(nowMs, wasGivenUp);
+      this.inflightCount -= 1;
+      if (isStream) this.streamCount -= 1;
+      this.metrics.seconds.observe({ service }, (nowMs - startedMs) / 1000);
     }
+  }
+
+  /** Counts a request that the gateway fails itself, and returns the answer to it. */
+  private noteShed(service: string, shortage: Shortage): ErrorBody {
+    this.shed.note(service, shortage, performance.now());
+    return shed(service, shortage);
   }
 
   /** An open built-in route is closed to a request that needs a credential. `ifUnknown` is its refusal without one. */
@@ -325,9 +339,11 @@ export class Proxy {
     return whyNotAllowed(allow, await this.options.callers.caller(request, { isUse: false })) === null;
   }
 
-  private whyNoUpgrade(): ErrorBody | null {
+  private whyNoUpgrade(service: string): ErrorBody | null {
     const why = this.tunnels.whyNone();
-    return why === null ? null : noUpgrade(why, this.options.limits.upgradesMax);
+    if (why === 'full')
+      return this.noteShed(service, { reason: 'upgrades-max', limit: this.options.limits.upgradesMax });
+    return why === 'ending' ? ENDING : null;
   }
 
   /** Sends the client any response that is still due. Returns the outcome for the metrics. */
@@ -339,7 +355,7 @@ export class Proxy {
       case 'client-gone':
         return 'client-gone';
       case 'no-room':
-        refuse(response, noRoom(route.service, sent.of));
+        refuse(response, this.noteShed(route.service, sent.shortage));
         return 'refused';
       case 'body-too-large':
         refuseRest(context.request, response, bodyTooLarge(bodyUse.bytesMax));

@@ -24,7 +24,7 @@ test.each([
   ['ENOTFOUND', 'no-name'],
   ['EAI_AGAIN', 'no-name'],
   ['ECONNREFUSED', 'refused'],
-  ['UND_ERR_CONNECT_TIMEOUT', 'timeout'],
+  ['CONNECT_TIMEOUT', 'timeout'],
   ['EHOSTUNREACH', 'unreachable'],
   ['UND_ERR_INVALID_ARG', null],
 ])('an attempt that ended with %s says of the way: %s', (code, way) => {

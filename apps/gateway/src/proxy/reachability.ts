@@ -1,4 +1,5 @@
 /** Derives a member's reachability from an attempt. The proxy reports evidence through this port. Pure. */
+import { CONNECT_TIMEOUT } from '@muster/net';
 import type { AttemptResult } from './attempt-types.js';
 
 /** `open` if a connection was made, whatever became of the request. Otherwise the reason why it failed. */
@@ -19,7 +20,7 @@ const WAYS: Readonly<Record<string, Reachability>> = {
   EAI_NODATA: 'no-name',
   ECONNREFUSED: 'refused',
   ETIMEDOUT: 'timeout',
-  UND_ERR_CONNECT_TIMEOUT: 'timeout',
+  [CONNECT_TIMEOUT]: 'timeout',
   EHOSTUNREACH: 'unreachable',
   ENETUNREACH: 'unreachable',
   EHOSTDOWN: 'unreachable',

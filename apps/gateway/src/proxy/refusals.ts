@@ -1,9 +1,10 @@
 /** The gateway's error responses, for when there is no member's response to forward. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { ErrorBody } from '@muster/contracts';
+import type { ErrorBody, ShedReason } from '@muster/contracts';
 import { formatRule } from '@muster/routing';
 import type { Route } from '../routes/route.js';
 import { EXPOSE_TAG } from './exposure.js';
+import type { Shortage } from './gate.js';
 import { RESPONSE_HEADERS_MAX } from './pools.js';
 
 /** How long the rest of a body that is too large is read, so that the client sees why it is refused. Milliseconds. */
@@ -60,29 +61,42 @@ export const bodyTooLarge = (bytesMax: number): ErrorBody => ({
   message: `the body is larger than the ${bytesMax} bytes that this route takes: send it in parts, or raise bodyBytesMax of the route`,
 });
 
-export const overloaded = (inflightMax: number): ErrorBody => ({
-  statusCode: 503,
-  code: 'GATEWAY_OVERLOADED',
-  message: `the gateway takes ${inflightMax} requests at once, nine tenths of them for one service, and has no room: try again in a second`,
-});
+const MORE_GATEWAYS = 'or run more gateways';
+const SHORTAGES: Readonly<Record<ShedReason, (service: string, limit?: number) => string>> = {
+  memory: () => `the gateway's memory has no room for another request: give it more, ${MORE_GATEWAYS}`,
+  'open-files': () =>
+    `the gateway has no open file left for another request: raise its limit (ulimit -Hn), ${MORE_GATEWAYS}`,
+  ports: (service) =>
+    `the gateway has no local port left for a connection to '${service}': widen net.ipv4.ip_local_port_range, ${MORE_GATEWAYS}`,
+  cpu: () => `the gateway gets more requests than it can pass on: raise gateway.threads, ${MORE_GATEWAYS}`,
+  'inflight-max': (service, limit) =>
+    `'${service}' holds its share of the ${limit} requests that the gateway takes at once: try again in a second, or raise gateway.inflightMax`,
+  'streams-max': (service) =>
+    `the gateway has no room for another stream of '${service}': close some, or raise gateway.streamsMax`,
+  'upgrades-max': (_, limit) =>
+    `the limit of ${limit} WebSockets and other upgraded connections is reached: close some, or raise gateway.upgradesMax`,
+  'connections-per-member': (service) =>
+    `no connection to a member of '${service}' became free within gateway.queueTimeoutMs: try again in a second, or raise gateway.connectionsPerMember`,
+  internal: () => 'the gateway failed; its log has the reason',
+  'service-hung': (service) =>
+    `'${service}' answers hardly any of the requests that it has, so the gateway passes on no more: try again later`,
+  'service-overloaded': (service) =>
+    `'${service}' gets more such requests than it can answer in time, so the gateway refuses the excess: try again in a second`,
+};
 
-export const noRoom = (service: string, of: 'connections' | 'streams'): ErrorBody => ({
-  statusCode: 503,
-  code: 'GATEWAY_OVERLOADED',
-  message:
-    of === 'streams'
-      ? `the gateway has no room for another stream of '${service}': close some, or raise gateway.streamsMax`
-      : `no connection to a member of '${service}' became free within gateway.queueTimeoutMs: try again in a second, or raise gateway.connectionsPerMember`,
-});
+/** For a request that the gateway fails itself. */
+export function shed(service: string, { reason, limit }: Shortage): ErrorBody {
+  const message = SHORTAGES[reason](service, limit);
+  if (reason === 'internal') return { statusCode: 500, code: 'INTERNAL', message };
+  if (reason === 'upgrades-max') return { statusCode: 503, code: 'UPGRADES_EXHAUSTED', message };
+  return { statusCode: 503, code: 'GATEWAY_OVERLOADED', message };
+}
 
-export const noUpgrade = (why: 'ending' | 'full', upgradesMax: number): ErrorBody =>
-  why === 'ending'
-    ? { statusCode: 503, code: 'GATEWAY_ENDING', message: 'this gateway is shutting down: use another one' }
-    : {
-        statusCode: 503,
-        code: 'UPGRADES_EXHAUSTED',
-        message: `the limit of ${upgradesMax} WebSockets and other upgraded connections is reached: close some, or raise gateway.upgradesMax`,
-      };
+export const ENDING: ErrorBody = {
+  statusCode: 503,
+  code: 'GATEWAY_ENDING',
+  message: 'this gateway is shutting down: use another one',
+};
 
 export function refuse(response: ServerResponse, body: ErrorBody): void {
   if (write(response, body)) response.end();

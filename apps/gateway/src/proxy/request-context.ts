@@ -2,6 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Caller } from '../access/caller.js';
 import type { Route } from '../routes/route.js';
+import type { Shortage } from './gate.js';
 import type { BodyUse } from './request-body.js';
 
 export interface RequestContext {
@@ -23,8 +24,10 @@ export interface RequestContext {
   readonly isStillAllowed: (() => Promise<boolean>) | null;
   /** The protocol that the connection is to speak instead of HTTP, such as `websocket`. */
   readonly upgrade: string | null;
-  /** Counts the request against the stream limit from now on. False if that limit is reached. */
-  readonly becomeStream: () => boolean;
+  /** Counts the request as a stream from now on. Returns null, or what the gateway lacks for another stream. */
+  readonly becomeStream: () => Shortage | null;
+  /** Called when the answer that the client gets begins. */
+  readonly onAnswer: () => void;
   /** Number of members tried so far. */
   triedCount: number;
 }

@@ -19,7 +19,7 @@ import {
   TRANSFER_CHECK_MS,
   Transfers,
 } from '@muster/routing';
-import type { buildConnector } from 'undici';
+import type { Connector } from '../connector.js';
 import type { AttemptResult } from './attempt-types.js';
 import { type Attempt, attempt } from './attempt.js';
 import { MemberOutcomes } from './member-outcomes.js';
@@ -34,7 +34,6 @@ export interface SenderLimits extends PoolLimits {
   readonly bodyTimeoutMs: number;
   readonly upgradeIdleMs: number;
   readonly streamAfterMs: number;
-  readonly queueTimeoutMs: number;
   readonly viewStaleMs: number;
   readonly doubtTimeoutMs: number;
 }
@@ -42,7 +41,7 @@ export interface SenderLimits extends PoolLimits {
 export interface SenderOptions {
   readonly limits: SenderLimits;
   /** How to connect to members; see `connectorFor`. */
-  readonly connect?: buildConnector.connector;
+  readonly connect: Connector;
   /** Zone of this gateway; members in it are preferred. */
   readonly zone: string;
   /** Only programs of this machine reach the gateway. */
@@ -156,9 +155,9 @@ export class Sender {
       if (tier !== 'routable') this.metrics().lastResort.inc({ service, tier });
       context.triedCount = tries.count;
       const [startedMs, caller, isResent] = [performance.now(), affinity?.key, tries.isResent];
-      const onHead = (status: number): boolean => {
+      const onHead = (status: number, sentAtMs: number): boolean => {
         const nowMs = performance.now();
-        router.responded({ nodeId, incarnation, nowMs, latencyMs: nowMs - startedMs, status, caller });
+        router.responded({ nodeId, incarnation, nowMs, latencyMs: nowMs - sentAtMs, status, caller });
         return status < 400 || !tries.mayRepeat(status, bodyUse.isUsed, this.moment());
       };
       router.started(nodeId, startedMs);

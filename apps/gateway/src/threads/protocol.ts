@@ -1,7 +1,7 @@
 /** The calls between the main thread and a proxy thread. */
 import type { Socket } from 'node:net';
-import type { Brake, CallReport, Logger, MemberStatusView } from '@muster/contracts';
-import type { Finding } from '@muster/routing';
+import type { Brake, CallReport, Logger, MemberStatusView, Shed } from '@muster/contracts';
+import type { Finding, Places } from '@muster/routing';
 import type { Relayed, ServiceHost } from '@muster/service-host';
 import type { CookieRequest, ReadOptions } from '@muster/sessions';
 import type { Caller } from '../access/caller.js';
@@ -17,6 +17,7 @@ export interface ThreadSetup {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly identity: Pick<ServiceHost, 'service' | 'version' | 'nodeId'>;
   readonly shared: SharedCounts;
+  readonly places: Places;
 }
 
 export interface ProxyThread {
@@ -48,4 +49,5 @@ export interface MainThread {
 export interface ThreadFindings {
   readonly findings: readonly Finding[];
   readonly unserved: readonly CallReport[];
+  readonly shed: readonly Shed[];
 }

@@ -10,6 +10,7 @@ import type { Finding } from '@muster/routing';
 import type { FrontThreads, Relayed, ServiceHost } from '@muster/service-host';
 import { limitsOfBusyThread } from '@muster/service-host/memory';
 import type { CallCount } from '../proxy/call-tally.js';
+import { ownPlaces } from '../proxy/gate.js';
 import { sharedCount, type SharedCounts } from '../proxy/occupancy.js';
 import { threadCountOf } from '../proxy/proxy-settings.js';
 import type { OnReachability } from '../proxy/reachability.js';
@@ -39,6 +40,7 @@ export interface ProxyThreadsOptions extends Pick<ThreadSetup, 'config' | 'env'>
 
 export class ProxyThreads implements FrontThreads {
   readonly shared: SharedCounts = { requests: sharedCount(), streams: sharedCount(), upgrades: sharedCount() };
+  readonly places = ownPlaces();
   private readonly workers: Worker[] = [];
   private readonly threads: Calls<ProxyThread, MainThread>[] = [];
   /** The latest findings of each worker. */
@@ -97,6 +99,10 @@ export class ProxyThreads implements FrontThreads {
     return [...this.found.values()].flatMap(({ unserved }) => unserved);
   }
 
+  shed(): ThreadFindings['shed'] {
+    return [...this.found.values()].flatMap(({ shed }) => shed);
+  }
+
   drain(): void {
     this.isDealing = false;
     this.notifyAll('drain', undefined);
@@ -124,6 +130,7 @@ export class ProxyThreads implements FrontThreads {
       env: { ...env },
       identity: { service, version, nodeId },
       shared: this.shared,
+      places: this.places,
     };
     const resourceLimits = limitsOfBusyThread(SEMI_SPACE_MIB);
     const worker = new Worker(WORKER_ENTRY, { workerData, name: 'muster-proxy', execArgv: [], resourceLimits });

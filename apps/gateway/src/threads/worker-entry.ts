@@ -20,13 +20,13 @@ type Main = Calls<MainThread, ProxyThread>;
 const FAILING_MAX = 1000;
 const FINDINGS_EVERY_MS = 250;
 
-async function serve(main: Main, { config, env, identity, shared }: ThreadSetup): Promise<void> {
+async function serve(main: Main, { config, env, identity, shared, places }: ThreadSetup): Promise<void> {
   const metrics = new Registry();
   const logger = loggerVia(main);
   const routes = { table: new RouteTable([], builtInRoutes(config.access)), close: () => {} };
   let viewAsOfMs = Number.NEGATIVE_INFINITY;
   const proxy = new Proxy({
-    ...proxySettings(config, logger),
+    ...proxySettings(config, places, logger),
     routes,
     shared,
     callers: threadCallers(config, (lookup) => main.ask('signedIn', lookup)),
@@ -65,8 +65,9 @@ function reportFindings(main: Main, proxy: Proxy): void {
   setInterval(() => {
     const findings = proxy.findings();
     const unserved = proxy.unserved.reports(performance.now());
-    const hasAny = findings.length + unserved.length > 0;
-    if (hadAny || hasAny) main.notify('reportFindings', { findings, unserved });
+    const shed = proxy.shed.reports(performance.now());
+    const hasAny = findings.length + unserved.length + shed.length > 0;
+    if (hadAny || hasAny) main.notify('reportFindings', { findings, unserved, shed });
     hadAny = hasAny;
   }, FINDINGS_EVERY_MS).unref();
 }

@@ -35,6 +35,7 @@ export function readBeat(json: unknown): Beat | null {
     vitals,
     unreached,
     faulted,
+    shed,
     results,
     blockedAt,
     stallGrowth,
@@ -70,6 +71,8 @@ export function readBeat(json: unknown): Beat | null {
   if (unreachedRead === null) return null;
   const faultedRead = faulted === undefined ? undefined : readList(faulted, 16, readFaultedItem);
   if (faultedRead === null) return null;
+  const shedRead = shed === undefined ? undefined : readList(shed, 16, readShedItem);
+  if (shedRead === null) return null;
   const resultsRead = results === undefined ? undefined : readResults(results);
   if (resultsRead === null) return null;
   if (blockedAt !== undefined && !isText(blockedAt, 0, 400)) return null;
@@ -111,6 +114,7 @@ export function readBeat(json: unknown): Beat | null {
   };
   if (unreachedRead !== undefined) result.unreached = unreachedRead;
   if (faultedRead !== undefined) result.faulted = faultedRead;
+  if (shedRead !== undefined) result.shed = shedRead;
   if (resultsRead !== undefined) result.results = resultsRead;
   if (blockedAt !== undefined) result.blockedAt = blockedAt;
   if (stallGrowthRead !== undefined) result.stallGrowth = stallGrowthRead;
@@ -993,6 +997,21 @@ function readHandled(
   };
   if (at !== undefined) result.at = at;
   if (isByTime !== undefined) result.isByTime = isByTime;
+  return result;
+}
+
+function readShedItem(json: unknown): NonNullable<Beat['shed']>[number] | null {
+  if (!isFields(json)) return null;
+  const { service, reason, failed, streak, streakMs, lastMs, limit } = json;
+  if (!(isText(service, 0, Infinity) && SERVICE.test(service))) return null;
+  if (!isText(reason, 1, 32)) return null;
+  if (!isWhole(failed, 0, Infinity)) return null;
+  if (!isWhole(streak, 0, Infinity)) return null;
+  if (!isNumber(streakMs, 0, Infinity)) return null;
+  if (!isNumber(lastMs, 0, Infinity)) return null;
+  if (limit !== undefined && !isWhole(limit, 0, Infinity)) return null;
+  const result: NonNullable<Beat['shed']>[number] = { service, reason, failed, streak, streakMs, lastMs };
+  if (limit !== undefined) result.limit = limit;
   return result;
 }
 

@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { ASSIGNMENT_LIMITS, assignmentSchema } from './assignments.js';
 import { BACKLOGS_MAX, backlogSchema } from './backlogs.js';
 import { environmentSchema } from './environment.js';
+import { SHED_MAX, shedSchema } from './shed.js';
 import { errorCountsSchema } from './error-counts.js';
 import { FRAMES_LENGTH_MAX } from './exits.js';
 import {
@@ -197,6 +198,8 @@ export const beatSchema = z.object({
   unreached: z.array(unreachedSchema).max(UNREACHED_MAX).optional(),
   /** Members whose answers the sender finds failing or slow now. Absent: none. */
   faulted: z.array(faultedSchema).max(FAULTED_MAX).optional(),
+  /** Requests that the sender, a gateway, has lately failed itself. Absent: none. */
+  shed: z.array(shedSchema).max(SHED_MAX).optional(),
   /** Absent until the process has finished something. */
   results: resultsSchema.optional(),
   /** Where the main loop is blocked: `rateOf (tax.js:41)`. Absent if it runs, or the place is unknown. */

@@ -71,6 +71,7 @@ export {
   zoneSchema,
 } from './identity.js';
 export * from './own-services.js';
+export * from './shed.js';
 export type { Span, SpanAttributes, SpanEvent } from './spans.js';
 export { BEAT_FORMAT, BEAT_VALUES_MAX, decodeBeat, decodeBeatJson, decodeBeatsJson, encodeBeat } from './beat-codec.js';
 export {

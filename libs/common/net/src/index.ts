@@ -1,4 +1,5 @@
 export { ClientTls, type ClientTlsOptions, type TlsConnectOptions } from './client-tls.js';
+export { BUSY_CONNECTIONS, CONNECT_TIMEOUT, type ConnectLimit, limitConnect, ownShortageOf } from './connect-limit.js';
 export { connectionFault } from './connection-fault.js';
 export { coordinatorAddresses, coordinatorSource, type Lookup } from './coordinator-addresses.js';
 export { egressFetch } from './egress-fetch.js';

@@ -16,3 +16,4 @@ export { type Transfer, TRANSFER_CHECK_MS, Transfers } from './transfers.js';
 export { Admission, type AdmissionRefusal, type Ticket } from './capacity/admission.js';
 export { FairPool, type PlaceCount } from './capacity/fair-pool.js';
 export { type Places, placesFor } from './capacity/places.js';
+export { routeName } from './capacity/route-name.js';

@@ -85,6 +85,8 @@ const DRAIN_MS = 8_000;
 const DRAIN_MS_MIN = 2_000;
 /** Grace period for idle connections at close, because a request may be in transit. Milliseconds. */
 const IDLE_DRAIN_MS = 200;
+/** With Node's 511, a burst of new connections waits a second for dropped packets. The system may allow fewer. */
+const ACCEPT_QUEUE = 4096;
 /** Connections with an unfinished head that are answered and closed in one turn of the event loop. */
 const CLOSES_PER_TURN = 32;
 
@@ -141,7 +143,7 @@ export class HttpFront {
   listen(host: string, port: number): Promise<number> {
     return new Promise((resolve, reject) => {
       this.server.once('error', reject);
-      this.server.listen({ host: listenHost(host), port }, () => {
+      this.server.listen({ host: listenHost(host), port, backlog: ACCEPT_QUEUE }, () => {
         this.server.off('error', reject);
         resolve((this.server.address() as AddressInfo).port);
       });

@@ -13,6 +13,7 @@ import {
   type CheckResult,
   type Ending,
   type Faulted,
+  type Shed,
   type Logger,
   type MessageBus,
   type Unreached,
@@ -286,6 +287,11 @@ export class Agent {
   /** Gateways pass a function that lists the members with failing or slow answers. Each heartbeat carries that list. */
   reportFaulted(source: () => readonly Faulted[]): void {
     this.source.faulted = source;
+  }
+
+  /** Gateways pass a function that lists the requests that they fail themselves. Each heartbeat carries that list. */
+  reportShed(source: () => readonly Shed[]): void {
+    this.source.shed = source;
   }
 
   /** Gateways pass a function that lists their calls. Heartbeats carry that list in place of the counted calls. */

@@ -34,7 +34,7 @@ export class AdaptiveLimit {
 
   /** Requests await their answer, and in the latest round hardly any got one. */
   get isStalled(): boolean {
-    return this.open > 0 && (this.latest === null || isBarren(this.latest));
+    return this.open > 0 && this.latest !== null && isBarren(this.latest);
   }
 
   /** `isCrowded`: the service holds more requests than a burst explains. */

@@ -1,6 +1,6 @@
 /** `Admission` beside a proxy without limits, on virtual time. */
 import { type Flow, type FlowResult, type Load, playLoad } from '../../testing/play-load.js';
-import { Admission, FairPool, placesFor } from '../index.js';
+import { Admission, FairPool, placesFor, routeName } from '../index.js';
 
 const always = (value: number) => (): number => value;
 const step = (before: number, atMs: number, after: number) => (nowMs: number) => (nowMs < atMs ? before : after);
@@ -72,7 +72,7 @@ describe('trouble is contained', () => {
 
   test('a small pool refuses its largest holder', () => {
     const healthy = { perSecond: always(200), takesMs: always(200) };
-    expect(refusals({ seconds: 5, places: 1000, flows: [HUNG, healthy] })).toEqual([['hung'], []]);
+    expect(refusals({ seconds: 5, places: 1000, flows: [HUNG, healthy] })).toEqual([['full', 'hung'], []]);
   });
 
   test.each<[string, Partial<Flow>, string]>([
@@ -122,7 +122,15 @@ describe('a member that answers 500 requests a second', () => {
 test('the places follow memory and open files', () => {
   const roomy = { memoryBytes: 2 ** 34, heapBytes: 2 ** 32, openFilesMax: Infinity };
   expect(placesFor(roomy)).toEqual({ count: 20_000, bound: 'ceiling' });
-  expect(placesFor({ ...roomy, openFilesMax: 4096 })).toEqual({ count: 1920, bound: 'open-files' });
+  expect(placesFor({ ...roomy, openFilesMax: 4096 })).toEqual({ count: 1536, bound: 'open-files' });
   const small = placesFor({ ...roomy, memoryBytes: 2 ** 29, heapBytes: 0.4 * 2 ** 29 });
   expect([small.bound, small.count > 6000]).toEqual(['memory', true]);
+});
+
+test.each([
+  ['/orders/17/items?page=2', 'GET /orders/:id/items'],
+  ['/v2/users/a1f-c', 'GET /v2/users/:id'],
+  ['/', 'GET /'],
+])('a request for %s belongs to the route %s', (url, name) => {
+  expect(routeName('GET', url)).toBe(name);
 });

@@ -34,7 +34,7 @@ export class Admission {
     const share = isCrowded ? routeLoad.takeShare(nowMs) : FULL_SHARE;
     // A route that holds little may go further, so that a slow route does not take the quick ones with it.
     const extra = routeLoad.held < load.largest.held / 2 ? (1 - share) / 3 : 0;
-    if (requests.enter(service, share + extra)) return new Ticket(this.options, service, routeLoad, nowMs);
+    if (requests.enter(service, share, extra)) return new Ticket(this.options, service, routeLoad, nowMs);
     return load.largest.limit.isStalled ? 'hung' : 'full';
   }
 }

@@ -46,10 +46,12 @@ export class FairPool {
     return Math.min(this.places.count, (this.byService.get(service) ?? 0) * this.threadCount);
   }
 
-  enter(service: string, share = FULL_SHARE): boolean {
+  /** `extra` is a further share, which is rounded down so that it never takes the last place. */
+  enter(service: string, share = FULL_SHARE, extra = 0): boolean {
     const held = this.heldBy(service);
     const leftByOthers = this.size - this.places.count + held;
-    if (held >= share * leftByOthers || !this.places.enter(this.size)) return false;
+    const heldMax = Math.max(share * leftByOthers, Math.floor((share + extra) * leftByOthers));
+    if (held >= heldMax || !this.places.enter(this.size)) return false;
     this.byService.set(service, (this.byService.get(service) ?? 0) + 1);
     this.count += 1;
     return true;

@@ -19,8 +19,8 @@ const MIB = 2 ** 20;
 /** What a gateway needs without requests, and for each open one, with its two connections. Bytes. */
 const MEMORY = { idle: 160 * MIB, each: 44 * 1024 };
 const HEAP = { idle: 64 * MIB, each: 16 * 1024 };
-/** For the gateway's own files and connections. */
-const FILES_RESERVED = 256;
+/** For idle connections and the gateway's own files; at most a quarter of the limit. */
+const FILES_RESERVED = 2500;
 /** More would run out of local ports at one member, of which Linux has about 28,000. */
 const PLACES_MAX = 20_000;
 /** A gateway with very little memory still serves. */
@@ -29,7 +29,7 @@ const PLACES_MIN = 1000;
 export function placesFor({ memoryBytes, heapBytes, openFilesMax }: Resources): Places {
   const fitting = Math.min((memoryBytes - MEMORY.idle) / MEMORY.each, (heapBytes - HEAP.idle) / HEAP.each);
   const byMemory = Math.max(PLACES_MIN, Math.floor(fitting));
-  const byFiles = Math.floor(Math.max(openFilesMax / 2, openFilesMax - FILES_RESERVED) / 2);
+  const byFiles = Math.floor(Math.max(0.75 * openFilesMax, openFilesMax - FILES_RESERVED) / 2);
   const count = Math.min(byMemory, byFiles, PLACES_MAX);
   return { count, bound: count === PLACES_MAX ? 'ceiling' : count === byFiles ? 'open-files' : 'memory' };
 }

@@ -51,12 +51,14 @@ function setHeapGrowth(percent: number): void {
 const hasSemiSpace = (sizeMib: number): boolean =>
   process.execArgv.findLast((option) => option.startsWith('--max-semi-space-size')) === semiSpaceOption(sizeMib);
 
+/** The memory of the container, or else of the machine. Without a limit, Node answers 0 or a huge number. */
+export const memoryLimitBytes = (): number => Math.min(totalmem(), process.constrainedMemory() || Infinity);
+
 const readLaunch = (): Launch => ({
   execArgv: process.execArgv,
   env: process.env,
   pid: process.pid,
   platform: process.platform,
-  // Without a limit, Node answers 0 or a huge number.
-  memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+  memoryBytes: memoryLimitBytes(),
   hasChannel: process.channel !== undefined,
 });

@@ -14,6 +14,7 @@ export interface MainFacts {
   readonly vitals: Pick<Vitals, 'eventLoopDelayMs' | 'errorRate' | 'checks'>;
   readonly unreached?: Beat['unreached'];
   readonly faulted?: Beat['faulted'];
+  readonly shed?: Beat['shed'];
   readonly results?: Beat['results'];
   readonly environment?: Beat['environment'];
   readonly declaration?: Pick<Beat, 'runtime' | 'observes' | 'uncounted'> | undefined;
@@ -135,6 +136,7 @@ export const completed = (beat: Beat, facts: MainFacts): Beat => ({
   ...(facts.hasIgnoredStop === true && { hasIgnoredStop: true }),
   ...(facts.unreached === undefined ? {} : { unreached: facts.unreached }),
   ...(facts.faulted === undefined ? {} : { faulted: facts.faulted }),
+  ...(facts.shed === undefined ? {} : { shed: facts.shed }),
 });
 
 /** Returns the facts that an urgent heartbeat may repeat. Hurt clients are left out, because their work would count twice. */

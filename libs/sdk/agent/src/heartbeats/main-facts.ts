@@ -2,6 +2,8 @@
 import {
   type Faulted,
   FAULTED_MAX,
+  type Shed,
+  SHED_MAX,
   isPlainUrl,
   type Logger,
   publicUrl,
@@ -34,6 +36,8 @@ export class MainFactsSource {
   unreached: () => readonly Unreached[] = () => [];
   /** Lists the members whose answers the application of this agent, a gateway, finds failing or slow. */
   faulted: () => readonly Faulted[] = () => [];
+  /** Lists the requests that the application of this agent, a gateway, fails itself. */
+  shed: () => readonly Shed[] = () => [];
   private readonly delay: LoopDelay;
   private readonly environment = new EnvironmentSchedule(() => this.readEnvironment());
   private readonly assignments: AssignmentSchedule;
@@ -86,6 +90,7 @@ export class MainFactsSource {
       release: program?.release,
       unreached: reportsOf(this.unreached, UNREACHED_MAX),
       faulted: reportsOf(this.faulted, FAULTED_MAX),
+      shed: reportsOf(this.shed, SHED_MAX),
     };
   }
 
