@@ -227,6 +227,15 @@ program
   );
 
 program
+  .command('rates')
+  .description('fixed rates at quick, slow, hung and overloaded members; nginx beside')
+  .option('--only <pattern>', 'only the cases whose name matches, such as hung', '')
+  .option('--json', 'machine-readable')
+  .action(async (options: { json?: boolean; only: string }) =>
+    print(await (await import('./gateway/rates.js')).rates(options), options.json),
+  );
+
+program
   .command('proxy')
   .alias('gateway-cost')
   .description('requests for each second of CPU time; HAProxy, nginx, http-proxy-3 and minimal proxies in Node beside')

@@ -50,7 +50,7 @@ export async function closedLoop(url: string, connections: number, requests: num
 }
 
 /** Length of the first response in characters; null while its headers are incomplete. */
-function endOfAnswer(text: string): number | null {
+export function endOfAnswer(text: string): number | null {
   const head = text.indexOf(HEAD_END);
   if (head === -1) return null;
   const length = /\r\ncontent-length: *(\d+)/i.exec(text.slice(0, head))?.[1];

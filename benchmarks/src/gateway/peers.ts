@@ -41,15 +41,18 @@ backend members
 ${backends.map((host, at) => `  server m${at} ${host}`).join('\n')}
 `;
 
-const nginx = (port: number, backends: readonly string[], folder: string): string => `
+const nginxHead = (folder: string, connections: number): string => `
 daemon off;
 worker_processes 1;
+worker_rlimit_nofile ${connections};
 pid ${folder}/pid;
 error_log ${folder}/error.log;
-events { worker_connections 4096; }
+events { worker_connections ${connections}; }
 http {
   access_log off;
-  ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${folder}/${name};`).join(' ')}
+  ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${folder}/${name};`).join(' ')}`;
+
+const nginx = (port: number, backends: readonly string[], folder: string): string => `${nginxHead(folder, 4096)}
   upstream members {
     least_conn;
     ${backends.map((host) => `server ${host};`).join(' ')}
@@ -128,6 +131,24 @@ export const PEERS: readonly Peer[] = [
       ),
   },
 ];
+
+/** nginx with its default time limits, and room for many connections. `backends` has one address for each path prefix. */
+export function plainNginx(backends: ReadonlyMap<string, string>): Promise<RunningPeer> {
+  const upstreams = [...backends.values()].map((host, at) => `upstream u${at} { server ${host}; keepalive 2048; }`);
+  const locations = [...backends.keys()].map((prefix, at) => `location ${prefix} { proxy_pass http://u${at}; }`);
+  const config = (port: number, folder: string): string => `${nginxHead(folder, 19_000)}
+  ${upstreams.join('\n')}
+  server {
+    listen 127.0.0.1:${port} backlog=4096;
+    proxy_http_version 1.1;
+    proxy_set_header Connection '';
+    location /logs { return 200; }
+    ${locations.join('\n')}
+  }
+}
+`;
+  return run('nginx', config, (path) => ['-c', path]);
+}
 
 const inNode = (name: string, kind: NodeProxy, version = (): string => ''): Peer => ({
   name,
