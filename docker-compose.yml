@@ -199,6 +199,8 @@ services:
   gateway:
     <<: *service
     command: [apps/gateway/dist/main.js]
+    # It takes as many open requests as this memory holds: about 8,000.
+    mem_limit: 512m
     environment:
       <<: *environment
       MUSTER_HTTP_PORT: 8080

@@ -63,7 +63,7 @@ test.each<[ProxyLimits, string, string]>([
   [{ inflightMax: 10 }, 'inflight-max', 'gateway.inflightMax'],
 ])('with %j, the gateway owns the refusal of a service that answers', async (limits, reason, remedy) => {
   const { proxy, held, hold, shed } = await holding(limits);
-  await hold(9);
+  void (await hold(9));
   for (const response of held) response.write('begun');
   expect((await proxy.ask('/shop/slow')).body.toString()).toContain(remedy);
   expect(shed()).toMatchObject([{ service: 'shop', reason, limit: 10, failed: 1 }]);
