@@ -38,3 +38,31 @@ export class ConfirmedLatency extends Latency {
     super.observe(Math.min(latencyMs, this.previousLatencyMs), nowMs, memoryMs);
   }
 }
+
+const ANSWERS_PER_ROUND = 4;
+
+/** The shortest time among the last few answers. If requests queue at a member, even its quickest answers are late. */
+export class QuickestLatency {
+  private roundMs = Number.POSITIVE_INFINITY;
+  private previousMs = 0;
+  private answerCount = 0;
+  private atMs = 0;
+
+  observe(latencyMs: number, nowMs: number): void {
+    this.roundMs = Math.min(this.roundMs, latencyMs);
+    this.atMs = nowMs;
+    if (this.answerCount++ === 0) this.previousMs = latencyMs;
+    if (this.answerCount % ANSWERS_PER_ROUND === 0)
+      [this.previousMs, this.roundMs] = [this.roundMs, Number.POSITIVE_INFINITY];
+  }
+
+  /** 0 before the first answer. Milliseconds. */
+  get lastMs(): number {
+    return Math.min(this.roundMs, this.previousMs);
+  }
+
+  /** Decays towards zero without answers, as `Latency` does. Milliseconds. */
+  at(nowMs: number, memoryMs: number): number {
+    return this.lastMs * Math.exp(-Math.max(0, nowMs - this.atMs) / memoryMs);
+  }
+}

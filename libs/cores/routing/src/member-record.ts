@@ -3,7 +3,7 @@
  * should be ejected and for how long; the router limits how many are ejected at once.
  */
 import type { RoutingConfig } from './config.js';
-import { ConfirmedLatency, Latency } from './latency.js';
+import { ConfirmedLatency, Latency, QuickestLatency } from './latency.js';
 import type { MemberResults } from './member-results.js';
 
 export type Outcome =
@@ -25,6 +25,7 @@ export class MemberRecord {
   inflight = 0;
   /** Connections that stay open for long, such as WebSockets. Count. */
   lasting = 0;
+  readonly quickest = new QuickestLatency();
   private readonly latency = new Latency();
   private readonly confirmed = new ConfirmedLatency();
   private failuresInARow = 0;
@@ -59,6 +60,7 @@ export class MemberRecord {
    */
   responded(latencyMs: number, nowMs: number, config: RoutingConfig, isUnsuccessful: boolean): void {
     this.unanswered = 0;
+    if (!isUnsuccessful) this.quickest.observe(latencyMs, nowMs);
     if (isUnsuccessful && latencyMs <= this.latencyMs(nowMs, config)) return;
     this.latency.observe(latencyMs, nowMs, config.latencyMemoryMs);
     this.confirmed.observe(latencyMs, nowMs, config.latencyMemoryMs);

@@ -9,6 +9,7 @@
  */
 import { boundMember } from './affinity.js';
 import { isSuccessStatus } from './answer-shares.js';
+import { relieve } from './backlog.js';
 import { type Candidate, type Tier, tierOf, TIERS, weightOf } from './candidate.js';
 import { type Random, ROUTING_DEFAULTS, type RoutingConfig } from './config.js';
 import { MemberRecord, type Outcome } from './member-record.js';
@@ -314,7 +315,8 @@ export class Router {
     const trusted = this.doubted.size === 0 ? usable : this.thinned(usable, request.nowMs, random);
     const willing = this.spareThrottling(trusted, request.nowMs, random);
     const occasion = { nowMs: request.nowMs, isLasting: request.isLasting === true, memberCount: consideredCount };
-    return drawTwo(this.preferZone(willing, request.zone), occasion, random, this.config);
+    const chosen = drawTwo(this.preferZone(willing, request.zone), occasion, random, this.config);
+    return chosen === null ? null : relieve(chosen, willing, request.nowMs, random, this.config).candidate;
   }
 
   /** Leaves members that answer 429 more often than their peers out of some choices, while the peers have room. */

@@ -32,24 +32,23 @@ export function drawTwo(
   occasion: Occasion,
   random: Random,
   config: RoutingConfig,
-): Candidate | null {
+): Weighted | null {
   const first = drawOne(members, random);
   if (first === null) return null;
   const second = drawOne(members, random, first);
-  if (second === null) return first.candidate;
+  if (second === null) return first;
   const { nowMs, memberCount } = occasion;
   // A member that refuses or fails at once always looks idle and fast. It gets no more than round robin would give it:
   // it never wins as the second draw, and passes on what it gains from peers that are avoided or weigh less.
-  if (succeedsLess(second, first, nowMs)) return first.candidate;
-  if (!succeedsLess(first, second, nowMs))
-    return isSooner(second, first, occasion, config) ? second.candidate : first.candidate;
+  if (succeedsLess(second, first, nowMs)) return first;
+  if (!succeedsLess(first, second, nowMs)) return isSooner(second, first, occasion, config) ? second : first;
   // Nor does it get less than round robin unless it is clearly slower, because its refusals may be right.
   const isPassedOn = drawFraction(random) * first.weight > sumWeights(members) / memberCount;
   const isSlower = !areDelaysAlike(first, second, nowMs, config) && isSooner(second, first, occasion, config);
-  return isPassedOn || isSlower ? second.candidate : first.candidate;
+  return isPassedOn || isSlower ? second : first;
 }
 
-function succeedsLess(member: Weighted, rival: Weighted, nowMs: number): boolean {
+export function succeedsLess(member: Weighted, rival: Weighted, nowMs: number): boolean {
   const ownShare = member.record.results.answers.unsuccessfulShare(nowMs);
   if (ownShare === 0) return false;
   return 1 - ownShare < SUCCESS_RATIO_MIN * (1 - rival.record.results.answers.unsuccessfulShare(nowMs));

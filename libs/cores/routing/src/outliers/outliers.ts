@@ -36,7 +36,10 @@ export class Outliers {
     let refusals = this.routes.get(route);
     if (refusals === undefined) {
       if (this.routes.size >= ROUTES_MAX) this.routes.delete(this.routes.keys().next().value as string);
-      this.routes.set(route, (refusals = new RouteRefusals(this.config, answer.nowMs)));
+      this.routes.set(
+        route,
+        (refusals = new RouteRefusals(this.config, (nodeId) => this.routableIds.has(nodeId), answer.nowMs)),
+      );
     }
     refusals.note(answer);
   }

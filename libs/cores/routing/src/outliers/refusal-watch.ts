@@ -25,6 +25,8 @@ export interface RouteFacts {
 const OUTRIGHT_SHARE = 0.9;
 /** A peer refuses likewise if its share of refusals is at least this part of the member's. */
 const LIKEWISE_RATIO = 0.65;
+/** Beside a single peer, this share of refusals counts as usual, so that a short run of them proves nothing. */
+const USUAL_BESIDE_ONE_MIN = 0.1;
 const RECENT_WEIGHT = 1 / 8;
 const STREAK_WEIGHT = 1 / 16;
 /** A longer run of refusals was an outage, and says nothing about the callers. */
@@ -92,7 +94,7 @@ export class RefusalWatch implements Standard {
     const expectedCount = usual.servedPerMs * (this.answeredAtMs - atMs);
     const addedShare =
       1 - (expectedCount + 3 * Math.sqrt(expectedCount) + 3) / (this.route.results.tally.count - routeCount);
-    return Math.max(usual.refusedShare, this.meanStreak / (1 + this.meanStreak), addedShare);
+    return Math.max(USUAL_BESIDE_ONE_MIN, usual.refusedShare, this.meanStreak / (1 + this.meanStreak), addedShare);
   }
 
   isSuspicious(share: number, peerShare: number): boolean {
@@ -108,6 +110,8 @@ export class RefusalWatch implements Standard {
   }
 
   expectedShares(share: number, peerShare: number): ReturnType<Standard['expectedShares']> {
+    // Beside a single peer only outright refusal counts, so a member that serves half of its test requests is well.
+    if (this.peerShares.length < 2) return { ifWell: 0.5, ifSick: 1 - SHARE_IF_WELL_MIN };
     const usualShare = Math.max(SHARE_IF_WELL_MIN, peerShare, this.before?.usual.refusedShare ?? 0);
     const ifWell = Math.min(usualShare, OUTRIGHT_SHARE * share);
     return { ifWell, ifSick: ifWell + (1 - ifWell) * Math.min(0.5, lostShare(share, ifWell)) };

@@ -16,7 +16,7 @@ export interface Answer {
   readonly caller: string | null;
 }
 
-/** A member is a peer for this long after its last answer. Milliseconds. */
+/** A routable member is a peer for this long after its last answer. Milliseconds. */
 const PEER_MS = 60_000;
 /** This many peers stand for all, which keeps a refusal cheap in a large service. */
 const PEERS_MAX = 16;
@@ -35,6 +35,7 @@ export class RouteRefusals implements RouteFacts {
 
   constructor(
     private readonly config: RoutingConfig,
+    private readonly isRoutable: (nodeId: string) => boolean,
     private nowMs: number,
   ) {
     this.history = new RouteHistory(nowMs);
@@ -77,7 +78,8 @@ export class RouteRefusals implements RouteFacts {
   peerShares(nodeId: string): readonly number[] {
     const shares: number[] = [];
     for (const watch of this.watches.values()) {
-      if (watch.nodeId === nodeId || this.nowMs - watch.answeredAtMs > PEER_MS) continue;
+      const isPeer = watch.nodeId !== nodeId && this.isRoutable(watch.nodeId);
+      if (!isPeer || this.nowMs - watch.answeredAtMs > PEER_MS) continue;
       if (shares.push(watch.recentShare) === PEERS_MAX) break;
     }
     return shares.sort((share, other) => share - other);
