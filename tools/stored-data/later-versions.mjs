@@ -1,9 +1,13 @@
-/** What state versions 3 to 6 add: the mark `failing`, checked members, problems, leases, taken addresses, exclusions. */
+/**
+ * What state versions 3 to 7 add: the mark `failing`, checked members, problems, leases, taken addresses, exclusions,
+ * renamed environments and foreign addresses.
+ */
 import { profileOf } from './membership.mjs';
 
 const HOUR_MS = 3_600_000;
 const ADDRESSES_FROM = 5;
 const EXCLUSIONS_FROM = 6;
+const PROOFS_FROM = 7;
 const CHECK = {
   intervalMs: 5000,
   timeoutMs: 2000,
@@ -23,6 +27,24 @@ export function liveOn(log, proposer, name) {
   leases(log, proposer, name);
   if (log.release.versionMax >= ADDRESSES_FROM) addresses(proposer, name);
   if (log.release.versionMax >= EXCLUSIONS_FROM) exclusions(log, proposer, name);
+  if (log.release.versionMax >= PROOFS_FROM) proofs(proposer, name);
+}
+
+/** A service that has followed a rename, a member at whose address another service answers, and a blocked event loop. */
+function proofs(proposer, name) {
+  const service = `${name}-renamed`;
+  for (const environment of ['prod', 'prod-eu'])
+    proposer.healthy(`${name}-${environment}`, { service, httpUrl: null, tags: { 'muster-environment': environment } });
+  proposer.judge(`${name}-prod`, 'left');
+  const nodeId = `${name}-far`;
+  const address = `${name}.example:3001`;
+  proposer.healthy(nodeId, { service: 'cart', httpUrl: `http://${address}` });
+  proposer.act(nodeId, 'verify', {
+    incarnation: proposer.nodes.get(nodeId).incarnation,
+    foreignAddress: { address, answeredBy: { nodeId: 'admin-1', service: 'admin', environment: 'staging' } },
+  });
+  proposer.healthy(`${name}-blocked`);
+  proposer.judge(`${name}-blocked`, 'suspect', { cause: 'stalled', silenceMs: 0, eventLoopBlockedMs: 3000 });
 }
 
 /** A service whose environment an operator has chosen, a member of another environment, and one without a token. */

@@ -64,11 +64,16 @@ export interface DetectionOptions {
   readonly isBusUp: () => boolean;
 }
 
+type Stamp = (command: Submission['command']) => Submission['command'];
+export type ProofStep = <T>(command: Submission['command'], propose: (stamp: Stamp) => Promise<T>) => Promise<T>;
+
 export class Detection {
   /** Called with everything that the observer reports. */
   onNote: (note: Note) => void = () => undefined;
   /** Adds to a command whether its members have shown a token. */
-  stamp: (command: Submission['command']) => Submission['command'] = (command) => command;
+  stamp: Stamp = (command) => command;
+  /** Calls `propose` once it is known who answers at the addresses that the command announces. */
+  withProof: ProofStep = (_, propose) => propose((command) => command);
   private readonly runner: ObserverRunner;
   private readonly proposals = new Set<Promise<void>>();
   private readonly lateness: Lateness;
@@ -250,11 +255,14 @@ export class Detection {
 
   private async propose({ command, revise }: Submission): Promise<Settlement> {
     const { cluster, reports } = this.options;
-    const proposed = await cluster.propose(reports.explained(this.stamp(command)), {
-      revise: () => {
-        const revised = revise();
-        return revised && reports.explained(this.stamp(revised));
-      },
+    const proposed = await this.withProof(command, (stampProof) => {
+      const completed: Stamp = (drafted) => reports.explained(stampProof(this.stamp(drafted)));
+      return cluster.propose(completed(command), {
+        revise: () => {
+          const revised = revise();
+          return revised && completed(revised);
+        },
+      });
     });
     return { result: proposed.kind, outcome: proposed.kind === 'applied' ? proposed.outcome : null };
   }

@@ -1,4 +1,4 @@
-/** While this coordinator leads, it tells outliers to fail their readiness probe, and excludes members without a token. */
+/** While this coordinator leads, it ejects outliers, and excludes members without a token or at a foreign address. */
 import { type Timer, TIMERS, type Timers } from '@muster/base';
 import { OutlierEjection } from '@muster/evidence';
 import { Lanes } from '@muster/lane-server';
@@ -6,11 +6,12 @@ import { Reports } from '@muster/reports';
 import { SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
+import { AddressWatch } from './address-watch.js';
 import { TokenWatch } from './token-watch.js';
 
 const EVERY_MS = 1000;
 
-@Module({ providers: [TokenWatch] })
+@Module({ providers: [AddressWatch, TokenWatch] })
 export class EjectionModule implements OnModuleInit, OnModuleDestroy {
   private timer: Timer | undefined;
   private ejection: OutlierEjection | undefined;

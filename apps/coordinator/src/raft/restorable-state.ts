@@ -2,7 +2,7 @@
  * Validates a saved state before it is proposed. Pure. All coordinators apply a committed entry, also after each
  * restart, so an unreadable state would break the group permanently.
  */
-import { checkSchema, describeIssues, memberRecordSchema } from '@muster/contracts';
+import { answererSchema, checkSchema, describeIssues, memberRecordSchema } from '@muster/contracts';
 import { membershipRules, rulesIn } from '@muster/membership';
 import { z } from 'zod';
 import type { SavedAgreement } from '../agreement/commands.js';
@@ -20,6 +20,7 @@ const member = z.looseObject({
   failuresUnixMs: z.array(z.number()),
   damping: z.looseObject({ penalty: z.number(), atMs: z.number(), charged: z.number() }),
   isEvicted: z.boolean(),
+  foreignAddress: z.looseObject({ address: z.string(), answeredBy: answererSchema }).optional(),
   registration: z.looseObject({ checks: z.array(checkSchema), isAuthenticated: z.boolean() }).optional(),
 });
 const brake = z.looseObject({

@@ -1,3 +1,4 @@
+export { addressProber } from './address-prober.js';
 export { readProbeAnswer } from './probe-answer.js';
 export { type ProbeFinding } from './probe-finding.js';
 export { probe } from './probe.js';

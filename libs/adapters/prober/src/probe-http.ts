@@ -16,7 +16,7 @@ export const probeHttp: ProbeAttempt = (target, signal, lookup) => {
 };
 
 /** Liveness is no secret, and the answer identifies the process. A certificate's validity says nothing about it. */
-const ANY_CERTIFICATE = { rejectUnauthorized: false };
+export const ANY_CERTIFICATE = { rejectUnauthorized: false };
 
 interface Attempt {
   readonly signal: AbortSignal;
@@ -53,7 +53,7 @@ function once(
   });
 }
 
-async function bodyOf(response: IncomingMessage): Promise<string> {
+export async function bodyOf(response: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {

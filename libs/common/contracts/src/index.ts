@@ -56,6 +56,7 @@ export {
   type ProbeResult,
   probeResultSchema,
 } from './probe.js';
+export { IDENTITY_HEADER, IDENTITY_PATH, PROOF_TAG } from './identity-question.js';
 export {
   incarnationSchema,
   nameFault,
@@ -100,7 +101,10 @@ export {
   MEMBER_FORMAT,
   MEMBER_MARKS,
   MEMBER_STATUSES,
+  type Answerer,
+  answererSchema,
   type Exclusion,
+  identityAnswerSchema,
   type Failing,
   failingSchema,
   type MemberMark,

@@ -48,17 +48,32 @@ export const failingSchema = z.object({
 });
 export type Failing = z.infer<typeof failingSchema>;
 
+/** A member as it names itself when its address is asked. It may belong to another cluster. */
+export const answererSchema = z.object({
+  nodeId: nodeIdSchema,
+  service: serviceSchema,
+  environment: z.string().max(256).optional(),
+});
+export type Answerer = z.infer<typeof answererSchema>;
+
+/** What an agent answers at `IDENTITY_PATH`: the members that run in its process. */
+export const identityAnswerSchema = z.object({ members: z.array(answererSchema) });
+
 /** Why a member is listed, but gets no requests and is in no discovery answer, not even as a last resort. */
 export const exclusionSchema = z.object({
   /**
    * `environment`: it names another environment than its service, and gets no leases either. `token`: tokens are
-   * required, and it has shown none. More may be added.
+   * required, and it has shown none. `address`: another service or environment has answered at its address. More may be
+   * added.
    */
   cause: z.string().min(1).max(32),
   /** For people: `it names the environment staging, and shop is in production`. */
   detail: z.string().max(512),
   /** With the cause `environment`: that of its service. Absent if the members of the service name none. */
   environment: z.string().optional(),
+  /** With the cause `address`: that `host:port`, and who has answered there. */
+  address: z.string().optional(),
+  answeredBy: answererSchema.optional(),
 });
 export type Exclusion = z.infer<typeof exclusionSchema>;
 

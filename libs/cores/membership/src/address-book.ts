@@ -39,6 +39,17 @@ export class AddressBook {
     if (after !== undefined) this.add(after);
   }
 
+  /** Whether any member announces this `host:port`. */
+  has(address: string): boolean {
+    return this.addresses.has(address);
+  }
+
+  /** The members that announce this `host:port`. */
+  membersAt(address: string): Member[] {
+    const nodeIds = [...(this.addresses.get(address)?.values() ?? [])].flatMap((ofService) => [...ofService]);
+    return nodeIds.flatMap((nodeId) => this.members.get(nodeId) ?? []);
+  }
+
   /** The members that must change because of a step, which is stored already. All replicas get the same order. */
   revisionsAfter(step: Step): Revision[] {
     const { before, after, nowMs } = step;

@@ -24,12 +24,14 @@ const DEFAULT_PORTS: Readonly<Record<string, string>> = { http: '80', https: '44
 export const tenancyOf = (member: Member): Tenancy => member.tenancy ?? UNKNOWN_TENANCY;
 
 /** Each `host:port` at which the member takes requests or messages. */
-export function addressesOf({ httpUrl, tags }: MemberRecord): string[] {
-  return [httpUrl, tags['rpc-url']].flatMap((url) => {
-    const [, scheme = '', host, givenPort] = URL_PARTS.exec(url?.toLowerCase() ?? '') ?? [];
-    const port = givenPort ?? DEFAULT_PORTS[scheme];
-    return host === undefined || port === undefined ? [] : [`${host}:${port}`];
-  });
+export const addressesOf = ({ httpUrl, tags }: Pick<MemberRecord, 'httpUrl' | 'tags'>): string[] =>
+  [httpUrl, tags['rpc-url']].flatMap((url) => addressOf(url) ?? []);
+
+/** The `host:port` of a URL. */
+export function addressOf(url: string | null | undefined): string | undefined {
+  const [, scheme = '', host, givenPort] = URL_PARTS.exec(url?.toLowerCase() ?? '') ?? [];
+  const port = givenPort ?? DEFAULT_PORTS[scheme];
+  return host === undefined || port === undefined ? undefined : `${host}:${port}`;
 }
 
 /** Whether any process could pass the member's checks. Heartbeats and reports to a TTL name their sender. */

@@ -35,6 +35,7 @@ export const HOLDS_FROM: Readonly<Record<Command['kind'], number>> = {
   maintain: 3,
   review: 6,
   adopt: 6,
+  verify: 7,
 };
 
 /** Explains to an operator why the state version does not allow the command; null if it does. */

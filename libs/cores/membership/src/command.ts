@@ -3,7 +3,7 @@
  * number), so it can be rejected if it is stale when applied. An operator action applies to the current member.
  */
 import type { Checked, Failing, MemberRecord } from '@muster/contracts';
-import type { Profile, Registration, TokenState } from './member.js';
+import type { ForeignAddress, Profile, Registration, TokenState } from './member.js';
 import type { MembershipRules } from './rules.js';
 
 interface CommandBase {
@@ -35,11 +35,19 @@ export type Blocked = Pick<MemberRecord, 'eventLoopBlockedMs'>;
 /** Why a member that is alive does not do its job. */
 export type Fault = Omit<Failing, 'sinceUnixMs'>;
 
+/** What a member says of itself, and what the proposer has found out about that. */
+interface Announcement extends About {
+  readonly profile: Profile;
+  readonly token?: TokenState;
+  /** From state version 7 on. */
+  readonly foreignAddress?: ForeignAddress;
+}
+
 export type MemberCommand =
   /** A beat came from an unknown node, a newer incarnation, or a member that is DOWN. */
-  | (About & { readonly kind: 'join'; readonly profile: Profile; readonly token?: TokenState })
+  | (Announcement & { readonly kind: 'join' })
   /** The member announces another address or other tags. */
-  | (About & { readonly kind: 'describe'; readonly profile: Profile; readonly token?: TokenState })
+  | (Announcement & { readonly kind: 'describe' })
   /** A joining member has met its admission conditions. */
   | (About & { readonly kind: 'admit' })
   | (About & { readonly kind: 'grade'; readonly to: 'HEALTHY' | 'DEGRADED' })
@@ -84,6 +92,15 @@ export interface ReviewCommand extends CommandBase {
   readonly token?: TokenState;
 }
 
+/** Records who has answered at the address of a member. */
+export interface VerifyCommand extends CommandBase {
+  readonly kind: 'verify';
+  readonly nodeId: string;
+  readonly incarnation: number;
+  /** Absent: no other service or environment answers there. */
+  readonly foreignAddress?: ForeignAddress;
+}
+
 /** Everything that is agreed about a checked member before it is checked. */
 export interface Registered {
   readonly nodeId: string;
@@ -120,7 +137,7 @@ export interface RulesCommand extends CommandBase {
 }
 
 /** A command about one member that is no verdict. */
-export type ActionCommand = OperatorCommand | NoteCommand | ReviewCommand | RegistrationCommand;
+export type ActionCommand = OperatorCommand | NoteCommand | ReviewCommand | VerifyCommand | RegistrationCommand;
 
 /** A command that can be part of a `ManyCommand`. */
 export type SingleCommand =
@@ -128,6 +145,7 @@ export type SingleCommand =
   | OperatorCommand
   | NoteCommand
   | ReviewCommand
+  | VerifyCommand
   | RegistrationCommand
   | BrakeCommand
   | ReleaseCommand

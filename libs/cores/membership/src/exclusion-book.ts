@@ -1,13 +1,15 @@
 /**
  * Keeps the facts that `exclusion.ts` judges from change to change: the environment of each service, which outlives its
- * members, and which processes have shown a token.
+ * members, which processes have shown a token, and at whose address another service has answered.
  */
 import type { Exclusion, MemberRecord } from '@muster/contracts';
 import type { Revision } from './address-book.js';
+import { ADDRESS_PROOF_FROM } from './address-proof.js';
+import { addressesOf } from './address-rule.js';
 import type { SingleCommand } from './command.js';
 import { afterNaming, isProvisional, isStray, likeliestEnvironment, type ServiceEnvironment } from './environments.js';
 import { exclusionOf, isSameIdentity } from './exclusion.js';
-import { isGone, type Member, type TokenState } from './member.js';
+import { type ForeignAddress, isGone, type Member, type TokenState } from './member.js';
 import { environmentIn } from './origin.js';
 import { hasLeft, isRunning, namedAtMsOf, nameOf, SUCCESSION_FROM, succeedingEnvironment } from './succession.js';
 
@@ -45,10 +47,16 @@ export class ExclusionBook {
   /** Returns `next` with its token and its exclusion. Call before storing it, and `takeRevisions` afterwards. */
   screen(before: Member | undefined, next: Member, command: SingleCommand, nowMs: number): Member {
     if (!this.isOpen) return next;
-    const { token: _, namedAtMs: __, ...rest } = next;
+    const { token: _token, namedAtMs: _namedAtMs, foreignAddress: _foreignAddress, ...rest } = next;
     const token = tokenAfter(before, next, command);
     const namedAtMs = this.holds(SUCCESSION_FROM) ? namedAtMsOf(before, next, nowMs) : undefined;
-    const member = { ...rest, ...(token !== undefined && { token }), ...(namedAtMs !== undefined && { namedAtMs }) };
+    const foreignAddress = this.holds(ADDRESS_PROOF_FROM) ? foreignAddressAfter(before, next, command) : undefined;
+    const member = {
+      ...rest,
+      ...(token !== undefined && { token }),
+      ...(namedAtMs !== undefined && { namedAtMs }),
+      ...(foreignAddress && { foreignAddress }),
+    };
     const { service, status, tags } = member.record;
     const name = environmentIn(tags);
     // A heartbeat without a token may be forged, so it never decides the environment.
@@ -98,8 +106,8 @@ export class ExclusionBook {
     return environments.length === 0 ? {} : { environments };
   }
 
-  private exclusionOf({ record, token }: Member): Exclusion | undefined {
-    return exclusionOf(record, this.environments.get(record.service), token);
+  private exclusionOf({ record, token, foreignAddress }: Member): Exclusion | undefined {
+    return exclusionOf(record, this.environments.get(record.service), token, foreignAddress);
   }
 
   private hasWrongExclusion(member: Member): boolean {
@@ -193,6 +201,18 @@ function tokenAfter(before: Member | undefined, next: Member, command: SingleCom
   if (command.kind !== 'join' && command.kind !== 'describe') return before?.token;
   if (before === undefined || !isSameIdentity(before.record, next.record)) return command.token;
   return command.token === 'shown' ? 'shown' : before.token;
+}
+
+/** What was found at an address holds for as long as the same process announces it. */
+function foreignAddressAfter(
+  before: Member | undefined,
+  { record }: Member,
+  command: SingleCommand,
+): ForeignAddress | undefined {
+  const isKept = before?.record.incarnation === record.incarnation && command.kind !== 'verify';
+  const found =
+    ('foreignAddress' in command ? command.foreignAddress : undefined) ?? (isKept ? before.foreignAddress : undefined);
+  return found !== undefined && addressesOf(record).includes(found.address) ? found : undefined;
 }
 
 function withExclusion(member: Member, excluded: Exclusion | undefined): Member {

@@ -1,12 +1,14 @@
 /** The only rule on which listed members get no requests and no discovery answers, and why. */
 import type { Exclusion, MemberRecord } from '@muster/contracts';
 import { afterNaming, isStray, type ServiceEnvironment } from './environments.js';
-import type { TokenState } from './member.js';
+import type { ForeignAddress, TokenState } from './member.js';
 import { environmentIn } from './origin.js';
 import { asAnnounced, markAsTeams } from './own-services.js';
 
 /** The state version from which members are excluded. */
 export const EXCLUSIONS_FROM = 6;
+
+const ADDRESS_LENGTH_MAX = 200;
 
 /** What a token vouches for. A process that changes any of it must show its token again. */
 export type Identity = Pick<MemberRecord, 'incarnation' | 'service' | 'httpUrl' | 'tags'>;
@@ -18,6 +20,7 @@ export function exclusionOf(
   { service, tags }: Judged,
   environment: ServiceEnvironment | undefined,
   token?: TokenState,
+  foreignAddress?: ForeignAddress,
 ): Exclusion | undefined {
   const name = environmentIn(tags);
   // A member whose name would replace the environment of its service lacks nothing but its token.
@@ -28,7 +31,20 @@ export function exclusionOf(
     const detail = `it names the environment ${name}, and ${own}`;
     return { cause: 'environment', detail, ...(environment.name !== null && { environment: environment.name }) };
   }
-  return token === 'missing' ? { cause: 'token', detail: `it has shown no valid token for ${service}` } : undefined;
+  if (token === 'missing') return { cause: 'token', detail: `it has shown no valid token for ${service}` };
+  return (
+    foreignAddress && { cause: 'address', detail: formatForeignAddress({ service }, foreignAddress), ...foreignAddress }
+  );
+}
+
+/** The address is cut, so that the longest names still fit into a record. */
+export function formatForeignAddress(
+  { service }: Pick<Judged, 'service'>,
+  { address, answeredBy }: ForeignAddress,
+): string {
+  const other =
+    answeredBy.service === service ? `environment ${answeredBy.environment}` : `service ${answeredBy.service}`;
+  return `${answeredBy.nodeId} of the ${other} has answered at its address ${address.slice(-ADDRESS_LENGTH_MAX)}`;
 }
 
 /** Ignores what the cluster itself adds to the name and the tags of a member. */

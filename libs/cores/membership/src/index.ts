@@ -1,4 +1,6 @@
 export { accountOf, recordFactsOf } from './account.js';
+export { ADDRESS_PROOF_FROM, type Claimant } from './address-proof.js';
+export { AddressProofs, type JoinProof, PROOF_LIMIT_MS, type ProofHost } from './address-proofs.js';
 export { isCheckedByUrl } from './address-rule.js';
 export { type Change, type OfServices } from './change.js';
 export {

@@ -1,5 +1,5 @@
 /** What the replicated state holds of one member. */
-import type { Check, MemberRecord, MemberStatus } from '@muster/contracts';
+import type { Answerer, Check, MemberRecord, MemberStatus } from '@muster/contracts';
 
 /** What a node says of itself besides its identity. */
 export type Profile = Pick<MemberRecord, 'service' | 'zone' | 'tags' | 'resources' | 'httpUrl' | 'probeUrl'>;
@@ -49,6 +49,14 @@ export interface Member {
   readonly token?: TokenState;
   /** Since when the node names its environment, if it names one. Agreed time, milliseconds. From state version 7 on. */
   readonly namedAtMs?: number;
+  /** From state version 7 on. */
+  readonly foreignAddress?: ForeignAddress;
+}
+
+/** A `host:port` that a member announces, and at which another service or environment has answered. */
+export interface ForeignAddress {
+  readonly address: string;
+  readonly answeredBy: Answerer;
 }
 
 /** Whether a process has shown a token for its name, service and address. */

@@ -48,7 +48,7 @@ type Changed = Extract<SingleOutcome, { kind: 'changed' }>;
 
 export class Membership {
   private readonly members = new Map<string, Member>();
-  private readonly addresses = new AddressBook(this.members);
+  readonly addresses = new AddressBook(this.members);
   readonly exclusions = new ExclusionBook(this.members, (version) => this.holds(version));
   private readonly services: ServiceTally;
   private readonly brakesHeld: Brakes;
@@ -293,6 +293,7 @@ export class Membership {
       case 'adopt':
       case 'note':
       case 'review':
+      case 'verify':
         return this.applyAction(command, afterAction(this.member(command.nodeId), command, at), at);
       case 'register':
       case 'deregister':

@@ -1,9 +1,9 @@
 /**
- * Applies an operator action, a note or a review to one member. Beats never make an action stale. An action that would change nothing is
- * rejected as `already`.
+ * Applies an operator action, a note or a finding of the leader to one member. Beats never make an action stale. An
+ * action that would change nothing is rejected as `already`.
  */
 import type { MemberMark } from '@muster/contracts';
-import type { NoteCommand, OperatorCommand, ReviewCommand } from './command.js';
+import type { NoteCommand, OperatorCommand, ReviewCommand, VerifyCommand } from './command.js';
 import { withMark, withoutFailing, withoutMarks } from './marks.js';
 import { isGone, type Member } from './member.js';
 import type { Rejection } from './rejection.js';
@@ -11,7 +11,7 @@ import type { At, Next } from './transition.js';
 
 export function afterAction(
   member: Member | undefined,
-  command: OperatorCommand | NoteCommand | ReviewCommand,
+  command: OperatorCommand | NoteCommand | ReviewCommand | VerifyCommand,
   at: At,
 ): Next {
   const { nodeId, kind } = command;
@@ -27,12 +27,16 @@ export function afterAction(
     member: { ...of, record: { ...record, marks, index: at.index, term: at.term } },
   });
   switch (kind) {
-    // The exclusion that follows from `adopt` and `review` is set in `exclusion-book.ts`.
+    // The exclusion that follows from `adopt`, `review` and `verify` is set in `exclusion-book.ts`.
     case 'note':
     case 'adopt':
       return marked(record.marks);
     case 'review':
       return command.index === record.index ? marked(record.marks) : already('changed');
+    case 'verify':
+      return command.foreignAddress?.address === member.foreignAddress?.address
+        ? already('verified')
+        : marked(record.marks);
     // Applies to dead members too: a cordon is meant to keep the next incarnation from serving.
     case 'cordon':
       // The operator takes the cordon over, so that the end of the maintenance does not lift it.

@@ -54,7 +54,12 @@ export class Reviews {
         token = nowMs - sinceMs >= TOKEN_GRACE_MS ? 'missing' : member.token;
       }
       if (token === member.token && !agreed.exclusions.isOutdated(member)) continue;
-      const excluded = exclusionOf(record, agreed.exclusions.environmentOf(record.service), token);
+      const excluded = exclusionOf(
+        record,
+        agreed.exclusions.environmentOf(record.service),
+        token,
+        member.foreignAddress,
+      );
       const reason = reasonOf(member, token, excluded);
       const seen = { nodeId, incarnation, index: record.index };
       commands.push({ kind: 'review', ...head, ...seen, reason, ...(token !== undefined && { token }) });

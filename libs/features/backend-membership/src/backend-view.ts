@@ -34,6 +34,7 @@ import {
 import { probe, Reach } from '@muster/prober';
 import type { SharedStore } from '@muster/shared-store';
 import { Judge, Observations, TERM } from '@muster/sightings';
+import { AddressWatch } from './address-watch.js';
 import { AgreedMembers } from './agreed-members.js';
 import { type GatewayFacts, readGatewayFacts } from './gateway-facts.js';
 import { MemberViews } from './member-views.js';
@@ -86,6 +87,7 @@ export class BackendView {
   private readonly agreed: AgreedMembers;
   private readonly observations: Observations;
   private readonly reach: Reach;
+  private readonly addresses: AddressWatch;
   private readonly judge: Judge;
   private readonly shown: MemberViews;
   private readonly duplicateIds = new DuplicateIds();
@@ -115,6 +117,7 @@ export class BackendView {
     this.observations = new Observations(limits, performance.now());
     this.reach = new Reach([httpUrl]);
     this.agreed = new AgreedMembers(store, rules, (changes) => this.changed(changes));
+    this.addresses = new AddressWatch(this.agreed, this.reach);
     const membership = (): Membership => this.members;
     this.shown = new MemberViews(membership, this.observations, (record) => this.isAuthenticated(record));
     this.judge = new Judge({
@@ -299,6 +302,11 @@ export class BackendView {
     return this.soundMs > Number.NEGATIVE_INFINITY;
   }
 
+  /** Whether no active gateway has a lower node id. */
+  private get isFirstGateway(): boolean {
+    return !this.registry.nodes().some(({ nodeId, isActive }) => isActive && nodeId < this.options.nodeId);
+  }
+
   private get hasQuorum(): boolean {
     return this.ageMs() <= this.options.quorumDoubtMs && this.fault === '';
   }
@@ -391,7 +399,8 @@ export class BackendView {
       this.areRulesAgreed = true;
       // Observations were not exchanged during the outage, so restart the silence timers.
       if (this.fault !== '') this.observations.doubt(performance.now());
-      if (this.judge.commands(now()).length > 0) await this.agreed.propose(() => this.judge.commands(now()));
+      await this.addresses.proposeWithProof(() => this.judge.commands(now()));
+      await this.addresses.review(this.isFirstGateway);
       if (this.reviewsIn(this.members).length > 0) await this.agreed.propose((newest) => this.reviewsIn(newest));
       this.observations.forgetStrangers((id) => this.members.member(id) !== undefined, performance.now());
       this.duplicateIds.forgetOld(performance.now());

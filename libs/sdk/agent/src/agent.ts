@@ -104,8 +104,7 @@ export class Agent {
   private wasSentByBus = false;
 
   constructor(given: AgentOptions) {
-    const options = given?.enabled === false ? SWITCHED_OFF : given;
-    this.options = options;
+    const options = (this.options = given?.enabled === false ? SWITCHED_OFF : given);
     requireOptions(options);
     this.timers = timersIn(options);
     this.intervalMs = intervalMsOf(options);
@@ -341,6 +340,7 @@ export class Agent {
     ignoredStopIn(this.options)?.addEventListener('abort', () => safely(() => this.beatAtOnce(this.source.known())));
     this.source.instrumentation.start(this, {
       onExit: (ending) => reportOwnExit(this.exiting(), ending, this.engine),
+      latestBeat: () => this.latest,
       onHeapNear: () => this.beatAtOnce({ nearLimits: this.source.instrumentation.nearLimits() }),
     });
   }

@@ -26,6 +26,7 @@ import { subscriptions } from './observe/subscriptions.js';
 import { Tasks } from './observe/tasks.js';
 import { shownWork } from './observe/work-names.js';
 import type { AgentOptions } from './options/options.js';
+import { answerIdentity, answersIdentity, type LatestBeat } from './requests/identity-answer.js';
 import { OperationCounter } from './requests/operations.js';
 import { Readiness } from './requests/readiness.js';
 import { Requests } from './requests/requests.js';
@@ -42,6 +43,7 @@ export interface InstrumentedAgent {
 export interface Reactions {
   readonly onExit: (ending: Ending) => void;
   readonly onHeapNear: () => void;
+  readonly latestBeat: LatestBeat;
 }
 
 const nowMs = (): number => performance.now();
@@ -73,7 +75,7 @@ export class Instrumentation {
     this.requests = new Requests(operations, this.hasMessages, nowMs);
   }
 
-  start(agent: InstrumentedAgent, { onExit, onHeapNear }: Reactions): void {
+  start(agent: InstrumentedAgent, { onExit, onHeapNear, latestBeat }: Reactions): void {
     this.agent = agent;
     onUnobservedLag(noteUnobserved);
     tasksOf.set(agent, this.requests.tasks);
@@ -81,6 +83,7 @@ export class Instrumentation {
     const { vitalsOf, countCalls, countRequests, watchConsumers } = options;
     const add = (hook: () => Undo | Undo[]): void => void this.undo.push(...[safely(hook) ?? []].flat());
     if (!hasMessages) add(withoutMessages);
+    if (answersIdentity(options)) add(() => answerIdentity(latestBeat));
     if (isProcessTaken || vitalsOf !== undefined) return;
     isProcessTaken = true;
     installEarlyHooks();

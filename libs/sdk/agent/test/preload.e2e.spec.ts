@@ -78,6 +78,7 @@ describe('a program joins', () => {
       'muster-release': '7d9f',
       'muster-environment': 'staging',
       'muster-program': 'main.cjs',
+      'muster-proof': 'http+port',
     });
   });
 

@@ -5,6 +5,7 @@ import { ClientTls } from '@muster/net';
 import { TAGS_MAX } from '../engine/messages.js';
 import type { AgentOptions } from '../options/options.js';
 import { originTagsOf } from '../identity/origin.js';
+import { proofTagOf } from './proof-tag.js';
 import { versionOf } from '../identity/version.js';
 import { HostLimits } from '../vitals/host-limits.js';
 
@@ -37,7 +38,9 @@ export function tagsOf(options: AgentOptions): Beat['tags'] {
   const own = version === undefined ? tags : { ...tags, version };
   // One tag is kept free for `rpc-url`, because a preloaded process may get that address later.
   const room = Math.max(0, TAGS_MAX - Object.keys({ ...own, 'rpc-url': '' }).length);
-  const origin = Object.entries(originTagsOf(options, version)).filter(([name]) => !(name in own));
+  const origin = Object.entries({ ...originTagsOf(options, version), ...proofTagOf(options) }).filter(
+    ([name]) => !(name in own),
+  );
   return { ...own, ...Object.fromEntries(origin.slice(0, room)) };
 }
 

@@ -31,6 +31,7 @@ const HOOKS = [
   '@platformatic/kafka',
   '@confluentinc/kafka-javascript',
   'http-server',
+  'identity',
   'http-client',
   'fetch',
   'undici',

@@ -34,6 +34,8 @@ export interface LateIdentity {
   /** The agent reads this id only when it starts or reports a crash. */
   readonly id: HeldNodeId;
   readonly rpcUrl: () => string | undefined;
+  /** True if the process itself listens on the ports that it announces. */
+  readonly holdsPort: boolean;
 }
 
 export const lateIdentityIn = (options: AgentOptions & { [LATE_IDENTITY]?: LateIdentity }): LateIdentity | undefined =>

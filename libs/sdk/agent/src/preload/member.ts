@@ -53,7 +53,7 @@ export class Member {
   constructor(private readonly options: MemberOptions) {
     const { settings, httpUrl, rpcUrl } = options;
     const ofPreload = {
-      [LATE_IDENTITY]: { id: heldOnDemand(() => this.holdId()), rpcUrl },
+      [LATE_IDENTITY]: { id: heldOnDemand(() => this.holdId()), rpcUrl, holdsPort: true },
       [IGNORED_STOP]: this.ignoredStop.signal,
     };
     const log = (facts: object, message: string): void => safely(() => this.onLogLine(facts, message));

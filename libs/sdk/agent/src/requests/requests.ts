@@ -31,6 +31,7 @@ import { observeAnswers } from './answers.js';
 import { findClient } from './clients.js';
 import { currentNameOf, Exchange, exchanges, followBody, PROMPT_MS, routeOf, unroutedNameOf } from './exchange.js';
 import { mayBeGraphql } from './graphql.js';
+import { isIdentityQuestion } from './identity-answer.js';
 import { authorityIn, claims, InboundNames } from './inbound.js';
 import { OperationCounter } from './operations.js';
 import { OwnSources } from './own-sources.js';
@@ -217,6 +218,7 @@ export class Requests {
 
   private begin(request: IncomingMessage, response: ServerResponse): void {
     const { url = '', headers } = request;
+    if (isIdentityQuestion(request)) return;
     claims.inUrl.add(authorityIn(url));
     if (isProbe(request) || isReadinessProbe(request)) return claims.inHeader.add(headers.host);
     const nowMs = this.nowMs();
