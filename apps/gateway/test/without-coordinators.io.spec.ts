@@ -265,3 +265,20 @@ test('a small heartbeat makes a member, and a registration is refused in one lin
       message: expect.stringMatching(/^checked members need coordinators.*$/),
     });
 });
+
+test('gateways exclude a member at whose address another service answers, from its first record on', async () => {
+  const [one, two] = [await gateway('gateway-1'), await gateway('gateway-2')];
+  const admin = await Upstream.start(says('from admin'));
+  open.push(() => admin.kill());
+  await member('admin-1', [one], { service: 'admin', tags: {}, httpUrl: admin.url });
+  await until('admin-1 is HEALTHY', isShown(two, 'admin-1', 'HEALTHY'));
+  const beat = { ...beatOf('shop-1'), service: 'shop', httpUrl: admin.url, tags: { 'muster-proof': 'http' } };
+  const headers = { 'content-type': 'application/json' };
+  await ask(two, '/cluster/beats', { method: 'POST', headers, body: JSON.stringify([beat]) });
+  await until('shop-1 has joined', isShown(one, 'shop-1', 'JOINING'));
+  expect(await read(one, '/cluster/members/shop-1')).toMatchObject({
+    excluded: { cause: 'address', answeredBy: { nodeId: 'admin-1' } },
+  });
+  expect(await read(one, '/cluster/members/admin-1')).not.toHaveProperty('excluded');
+  expect(admin.requestCount).toBe(0);
+});

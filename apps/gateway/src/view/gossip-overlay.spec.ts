@@ -75,3 +75,11 @@ test.each<[string, string, Facts, Facts, string | undefined]>([
   const [before, after] = [memberOf('a', { ...ADDRESS, ...agreed }), memberOf(nodeId, { ...ADDRESS, ...rumoured })];
   expect(withExclusions([after], [before], true)[0]?.excluded?.cause).toBe(cause);
 });
+
+test.each([
+  ['http://a.invalid', 'address'],
+  ['http://b.invalid', undefined],
+])('with only gossip, a new boot of a member with a foreign address announces %s: %s', (httpUrl, cause) => {
+  const before = memberOf('a', { ...ADDRESS, excluded: { cause: 'address', detail: '' } });
+  expect(withExclusions([memberOf('a', { httpUrl, incarnation: 9 })], [before], false)[0]?.excluded?.cause).toBe(cause);
+});

@@ -55,7 +55,9 @@ export function withExclusions(
       environmentAmong(agreedOf.get(service) ?? []) ??
       likeliestEnvironment(rumoured.filter((other) => other.service === service));
     const token = needsTokens && !isBack ? 'missing' : undefined;
-    const excluded = exclusionOf(member, afterNaming(environment, environmentIn(tags)), token);
+    // Nobody asks an address while the coordinators are away, so what they have found there stands for a new process.
+    const ofAddress = before?.httpUrl === httpUrl && before.excluded?.cause === 'address' ? before.excluded : undefined;
+    const excluded = exclusionOf(member, afterNaming(environment, environmentIn(tags)), token) ?? ofAddress;
     return excluded === undefined ? member : { ...member, excluded };
   });
 }

@@ -15,6 +15,20 @@ export const withScheme = (address: string): string =>
 /** Where to listen to be reached at `host`. A name, or an address behind NAT, need not be one of this machine. */
 export const bindHostFor = (host: string): string => (isLoopback(host) ? host : isIP(host) === 4 ? '0.0.0.0' : '::');
 
+/**
+ * False for a process behind a published port whose probe port has no fixed number, and so cannot be published too. Such a
+ * process announces no probe port, because one that refuses connections looks like a crash.
+ */
+export const isProbePortReachable = ({
+  host,
+  advertisePort,
+  probePort,
+}: {
+  readonly host: string | undefined;
+  readonly advertisePort: number | undefined;
+  readonly probePort: number | undefined;
+}): boolean => host === undefined || advertisePort === undefined || Boolean(probePort);
+
 /** The address from which this machine reaches the coordinators. Connecting a UDP socket sends nothing. */
 export async function hostTowards([first = '']: readonly string[]): Promise<string> {
   const host = plainHost(new URL(first.replace(/^dns\+/, '')).hostname);

@@ -94,6 +94,11 @@ export function declareRun(program: Command, context: CliContext, done: (code: E
       'where others reach it (default: MUSTER_NODE_ADVERTISE_HOST, else the address towards the coordinators)',
     )
     .option(
+      '--advertise-port <port>',
+      'the port at which others reach it, such as one that Docker publishes (default: MUSTER_NODE_ADVERTISE_PORT, else --port)',
+      count(1, 65_535),
+    )
+    .option(
       '--probe-port <port>',
       'where it answers probes (default: MUSTER_NODE_PROBE_PORT, else any)',
       count(0, 65_535),

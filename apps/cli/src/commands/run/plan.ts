@@ -4,8 +4,8 @@ import { resolve } from 'node:path';
 import { Agent, type AgentOptions } from '@muster/agent';
 import { isSwitchedOff, messageOf, urlHost } from '@muster/base';
 import { ConfigError, loadConfig, savedText, sections, variableOf } from '@muster/config';
-import { isCheckUrl } from '@muster/contracts';
-import { bindHostFor, hostTowards, isHost, plainHost } from '@muster/net';
+import { isCheckUrl, PROOF_TAG } from '@muster/contracts';
+import { bindHostFor, hostTowards, isHost, isProbePortReachable, plainHost } from '@muster/net';
 import type { CheckTarget } from '@muster/prober';
 import { z } from 'zod';
 import type { CliContext } from '../../context.js';
@@ -24,6 +24,7 @@ export interface RunFlags extends ConnectionFlags {
   readonly nodeId?: string;
   readonly zone?: string;
   readonly host?: string;
+  readonly advertisePort?: number;
   readonly probePort?: number;
   readonly leaveDelay?: number;
   readonly stopTimeout?: number;
@@ -43,6 +44,9 @@ export interface RunPlan {
 }
 
 const CHECK_MS = { least: 100, most: 3_600_000 };
+
+/** More tags than this leave no room for the proof beside those of the environment, the release and the address. */
+const TAGS_BESIDE_PROOF_MAX = 27;
 
 /** OTLP's own port for HTTP. A program that we did not start must be told a port in advance. */
 const SIDECAR_SPANS_PORT = 4318;
@@ -75,32 +79,28 @@ export function requireValid(options: AgentOptions): void {
 }
 
 export async function planOf(context: CliContext, flags: RunFlags, command: readonly string[] = []): Promise<RunPlan> {
-  const { env } = context;
   const { port, scheme, checkInterval = 1000, checkTimeout = 2000, leaveDelay = 500 } = flags;
   if ([checkInterval, checkTimeout].some((ms) => ms < CHECK_MS.least || ms > CHECK_MS.most))
     throw usage('--check-interval and --check-timeout must lie between 0.1s and 1h');
-  const seeds = seedsOf(context, flags);
-  const host = plainHost(
-    flags.host ?? variableOf(env, 'MUSTER_NODE_ADVERTISE_HOST') ?? (await hostTowards(seeds.urls)),
+  const place = await placeOf(context, flags);
+  const at = `${urlHost(place.localHost)}:${port}`;
+  const localAddress = port === undefined ? null : `${scheme}://${at}`;
+  const address = port === undefined ? null : `${scheme}://${urlHost(place.host)}:${place.advertisePort ?? port}`;
+  const urls = (flags.check ?? (port === undefined ? [] : [`tcp://${at}`])).map((given) =>
+    checkUrlOf(given, localAddress),
   );
-  const at = `${urlHost(host)}:${port}`;
-  if (!isHost(host)) throw usage(`--host ${host} is not a host name or IP address: leave out scheme and port`);
-  const address = port === undefined ? null : `${scheme}://${at}`;
-  const urls = (flags.check ?? (address === null ? [] : [`tcp://${at}`])).map((given) => checkUrlOf(given, address));
+  const hasRoom = Object.keys(flags.tag ?? {}).length <= TAGS_BESIDE_PROOF_MAX;
   return {
     agent: {
       ...reporterOf(context, flags),
+      ...(place.holdsPort && hasRoom && { tags: { [PROOF_TAG]: 'port', ...flags.tag } }),
       runtime: recogniseRuntime(command),
       zone: flags.zone ?? zoneOf(context),
       ...(address !== null && (scheme === 'tcp' ? { rpcUrl: address } : { httpUrl: address })),
-      probe: {
-        host: bindHostFor(host),
-        advertiseHost: host,
-        port: probePortOf(context, flags),
-      },
+      probe: place.probe,
     },
     address,
-    listensAt: port === undefined ? undefined : { host, port },
+    listensAt: port === undefined ? undefined : { host: place.localHost, port },
     checks: urls.map((url, index) => ({
       name: `${new URL(url).protocol.replace(/s?:/, '')}${index === 0 ? '' : `-${index + 1}`}`,
       url,
@@ -126,13 +126,46 @@ function zoneOf({ env, cwd }: CliContext): string {
   }
 }
 
-function probePortOf({ env }: CliContext, flags: RunFlags): number {
-  const text = String(flags.probePort ?? variableOf(env, 'MUSTER_NODE_PROBE_PORT') ?? 0);
-  const port = Number(text);
-  if (!/^\d+$/.test(text) || port > 65_535)
-    throw usage(`MUSTER_NODE_PROBE_PORT is ${text}: give it a whole number from 1 to 65535, or 0 for any`);
-  if (port === flags.port) throw usage(`the probe port ${port} is the port of the program: give it another one`);
-  return port;
+interface Place {
+  /** Others reach the program at this host, and at this port if it is not the program's own. */
+  readonly host: string;
+  readonly advertisePort: number | undefined;
+  /** The wrapper checks the program at this host, because a published port may be out of reach from inside. */
+  readonly localHost: string;
+  /** True if the announced address is surely that of the program itself, and not that of a proxy. */
+  readonly holdsPort: boolean;
+  readonly probe: AgentOptions['probe'];
+}
+
+async function placeOf(context: CliContext, flags: RunFlags): Promise<Place> {
+  const seeds = seedsOf(context, flags);
+  const givenHost = flags.host ?? variableOf(context.env, 'MUSTER_NODE_ADVERTISE_HOST') ?? undefined;
+  const host = plainHost(givenHost ?? (await hostTowards(seeds.urls)));
+  if (!isHost(host))
+    throw usage(
+      `--host ${host} is not a host name or IP address: leave out the scheme, and give a port in --advertise-port`,
+    );
+  if (flags.advertisePort !== undefined && flags.port === undefined)
+    throw usage('--advertise-port needs --port, the port on which the program listens');
+  const advertisePort = flags.advertisePort ?? (portIn(context, 'MUSTER_NODE_ADVERTISE_PORT') || undefined);
+  const probePort = flags.probePort ?? portIn(context, 'MUSTER_NODE_PROBE_PORT');
+  if (probePort === flags.port)
+    throw usage(`the probe port ${probePort} is the port of the program: give it another one`);
+  const isProbed = isProbePortReachable({ host: givenHost, advertisePort, probePort });
+  return {
+    host,
+    advertisePort,
+    localHost: advertisePort === undefined ? host : plainHost(await hostTowards(seeds.urls)),
+    holdsPort: flags.port !== undefined && givenHost === undefined && advertisePort === undefined,
+    probe: isProbed && { host: bindHostFor(host), advertiseHost: host, port: probePort },
+  };
+}
+
+/** Returns 0 if the variable is not set. */
+function portIn({ env }: CliContext, variable: string): number {
+  const text = variableOf(env, variable) ?? '0';
+  if (/^\d+$/.test(text) && Number(text) <= 65_535) return Number(text);
+  throw usage(`${variable} is ${text}: give it a whole number from 1 to 65535`);
 }
 
 /** Returns the port on which spans are received, where 0 stands for any. */

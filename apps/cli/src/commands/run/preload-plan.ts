@@ -28,6 +28,7 @@ export function preloadEnvironment(context: CliContext, flags: PreloadFlags, opt
     MUSTER_NODE_ZONE: flags.zone,
     MUSTER_NODE_TAGS: [variableOf(env, 'MUSTER_NODE_TAGS') ?? [], tags].flat().join(),
     MUSTER_NODE_ADVERTISE_HOST: flags.host,
+    MUSTER_NODE_ADVERTISE_PORT: flags.advertisePort?.toString(),
     MUSTER_NODE_PROBE_PORT: flags.probePort?.toString(),
     MUSTER_ERROR_MESSAGES: flags.errorMessages === false && 'false',
     MUSTER_ACCESS_TOKEN_FILE: tokenFile && resolve(cwd, tokenFile),

@@ -1,6 +1,6 @@
 /** Runs the agent of a preloaded process, from its first heartbeat to its leave. */
 import cluster from 'node:cluster';
-import { bindHostFor } from '@muster/net';
+import { bindHostFor, isProbePortReachable } from '@muster/net';
 import { Agent } from '../agent.js';
 import { type HeldNodeId, heldOrGiven, holdNodeId } from '../identity/held-node-id.js';
 import { fieldsOf, safely, type Undo } from '../hooks/guards.js';
@@ -53,7 +53,11 @@ export class Member {
   constructor(private readonly options: MemberOptions) {
     const { settings, httpUrl, rpcUrl } = options;
     const ofPreload = {
-      [LATE_IDENTITY]: { id: heldOnDemand(() => this.holdId()), rpcUrl, holdsPort: true },
+      [LATE_IDENTITY]: {
+        id: heldOnDemand(() => this.holdId()),
+        rpcUrl,
+        holdsPort: settings.advertisePort === undefined,
+      },
       [IGNORED_STOP]: this.ignoredStop.signal,
     };
     const log = (facts: object, message: string): void => safely(() => this.onLogLine(facts, message));
@@ -63,7 +67,7 @@ export class Member {
       httpUrl,
       ...ofPreload,
       ...(options.calls && { [EARLY_CALLS]: options.calls }),
-      probe: this.probe,
+      probe: isProbePortReachable(settings) && this.probe,
       logger: { debug: log, info: log, warn: log, error: log },
     });
   }

@@ -252,7 +252,8 @@ export class Preload {
   private url(endpoint: Endpoint | undefined): string | undefined {
     const { ownHost } = this;
     if (endpoint === undefined || ownHost === undefined) return undefined;
-    return `${endpoint.scheme}://${urlHost(this.settings.host ?? hostOf(endpoint, ownHost))}:${endpoint.port}`;
+    const { host = hostOf(endpoint, ownHost), advertisePort = endpoint.port } = this.settings;
+    return `${endpoint.scheme}://${urlHost(host)}:${endpoint === this.endpoint ? advertisePort : endpoint.port}`;
   }
 
   private summary(nodeId: string): string {

@@ -25,6 +25,7 @@ test.each([
   ['MUSTER_SERVICE', 'Till'],
   ['MUSTER_NODE_TAGS', 'expose'],
   ['MUSTER_NODE_ADVERTISE_HOST', 'host:80'],
+  ['MUSTER_NODE_ADVERTISE_PORT', '8001:3000'],
   ['MUSTER_LISTEN_PORT', '70000'],
   ['MUSTER_JOIN', 'yes'],
   ['MUSTER_ERROR_MESSAGES', '0'],

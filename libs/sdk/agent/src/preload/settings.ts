@@ -25,6 +25,8 @@ export interface Settings {
   readonly zone: string | undefined;
   readonly zoneFile: string | undefined;
   readonly host: string | undefined;
+  /** Others reach the process at this port, such as one that Docker publishes, and not at the one on which it listens. */
+  readonly advertisePort: number | undefined;
   readonly listenPort: number | undefined;
   readonly probePort: number | undefined;
   readonly token: string | undefined;
@@ -54,7 +56,9 @@ export function settingsOf(env: Environment, program: Pick<Program, 'name' | 've
     throw new Error(`MUSTER_SERVICE is '${service}': use 1-63 lower-case letters, digits or -, starting with a letter`);
   const host = plainHost(value('NODE_ADVERTISE_HOST') ?? '') || undefined;
   if (host !== undefined && !isHost(host))
-    throw new Error('MUSTER_NODE_ADVERTISE_HOST is no host name or IP address: leave out scheme and port');
+    throw new Error(
+      'MUSTER_NODE_ADVERTISE_HOST is no host name or IP address: leave out the scheme, and give a port in MUSTER_NODE_ADVERTISE_PORT',
+    );
   const version = value('SERVICE_VERSION') ?? attributeOf(env, 'service.version') ?? program.version;
   requireChoice(env, 'MUSTER_JOIN', ['ready', 'start', 'never']);
   requireChoice(env, 'MUSTER_ERROR_MESSAGES', ['true', 'false']);
@@ -68,6 +72,7 @@ export function settingsOf(env: Environment, program: Pick<Program, 'name' | 've
     zone: value('NODE_ZONE'),
     zoneFile: value('NODE_ZONE_FILE'),
     host,
+    advertisePort: portOf(env, 'MUSTER_NODE_ADVERTISE_PORT'),
     listenPort: portOf(env, 'MUSTER_LISTEN_PORT'),
     probePort: portOf(env, 'MUSTER_NODE_PROBE_PORT'),
     token: value('TOKEN'),
