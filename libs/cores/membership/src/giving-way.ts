@@ -1,6 +1,6 @@
 /**
  * Chooses the departed members that give way to new ones when the list of members is full. The leader removes them with
- * the command `forget`, which older coordinators know too, so the rule needs no new state version.
+ * the command `forget`, so the rule itself is no part of the state version.
  */
 import type { OperatorCommand } from './command.js';
 import { HOLDS_FROM } from './command-versions.js';

@@ -16,7 +16,7 @@ const KEPT = ' (kept)';
 
 /**
  * The first step is the requested one. `uncordon` lifts both marks, so a mark that is to stay is set again in the same
- * entry, which coordinators of earlier releases can apply too. There is no step if only that mark is set.
+ * entry. There is no step if only that mark is set.
  */
 export function listOperatorSteps(
   { action, reason, keep }: Order,

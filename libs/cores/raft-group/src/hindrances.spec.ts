@@ -29,7 +29,7 @@ test('a follower that is cut off from all other followers is the only one that d
   expect(findHindrances('a', members)).toEqual({ b: { kind: 'cut-off', from: 'c' } });
 });
 
-test('a coordinator of an older release counts, although nobody gets a roll call from it', () => {
+test('a coordinator that answers the leader counts, although no roll call has come from it', () => {
   expect(findHindrances('a', [well('a'), well('b', 'c'), { ...well('c'), report: null }])).toEqual({});
 });
 

@@ -15,7 +15,7 @@ export interface Attendance {
   readonly isAnswering: boolean;
   /** Committed entries that it lacks. */
   readonly lag: number;
-  /** Null for an older release, which answers no roll call. Its disk and its links to followers are taken on trust. */
+  /** Null while no recent roll call has come from it. Its disk and its links to followers are then taken on trust. */
   readonly report: { readonly isDiskSlow: boolean; readonly unheard: readonly PeerId[] } | null;
 }
 
