@@ -32,8 +32,8 @@ interface Expected {
   readonly leases?: LeasesSnapshot;
 }
 
-/** The sets of formats 4 to 6 hold the coordinator's stores alone. */
-describe.each([...STORED_SETS, 4, 5, 6])('the set %s', (set) => {
+/** The sets of formats 4 to 7 hold the coordinator's stores alone. */
+describe.each([...STORED_SETS, 4, 5, 6, 7])('the set %s', (set) => {
   const expected = expectedOf<Expected>(set, 'raft');
   /** Different from the agreed rules: reading stored data must not depend on local settings. */
   const rules = membershipRules({ stabilisationMs: 1 });
