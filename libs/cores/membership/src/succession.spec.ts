@@ -36,9 +36,27 @@ describe.each(RENAMES)('a rename from %s to %s', (from, to) => {
   });
 
   test('waits for an old member that is DOWN, until an operator forgets it', () => {
-    const shop = shopOf([from, from, to]).judge('down', 'n0').judge('left', 'n1');
+    const shop = shopOf([from, from, to]).judge('down', 'n0').later(1000).judge('left', 'n1');
     expect(shop.serving).toEqual([]);
     expect(shop.act('forget', 'n0').serving).toEqual(['n2']);
+  });
+
+  test('is followed at full strength if an old member has crashed, and the others have left since', () => {
+    const shop = shopOf([from, from, from, to]);
+    for (const nodeId of ['n0', 'n1', 'n2']) shop.judge('admit', nodeId);
+    shop.judge('down', 'n0').later(1000).judge('left', 'n1').join('new1', to).judge('left', 'n2');
+    expect(shop.serving).toEqual([]);
+    expect(shop.restart().join('new2', to).serving).toEqual(['n3', 'new1', 'new2']);
+  });
+
+  test.each(['leave', 'left'] as const)('is followed with the %s of the last old member after a crash', (end) => {
+    const shop = shopOf([from, from, to, to]).judge('down', 'n0').later(1000);
+    expect(shop.judge(end, 'n1').serving).toEqual(['n2', 'n3']);
+  });
+
+  test.each(['left', 'down'] as const)('is not followed if one old member is %s, and the last one crashes', (end) => {
+    const shop = shopOf([from, from, to, to, to]).judge(end, 'n0').later(1000);
+    expect(shop.judge('down', 'n1').serving).toEqual([]);
   });
 
   test('is not followed against the choice of an operator', () => {

@@ -54,17 +54,32 @@ export function succeedingEnvironment(
   );
   if (displacing !== null) return { name: displacing };
 
-  // A member that is DOWN has not left, so a copy never hides the outage of a service.
-  if (!own.every(hasLeft)) return current;
+  const neededCount = countSuccessorsNeeded(own, nowMs);
   const isVacated = own.length > 0 || current.isVacated === true;
   const mayBeTestSystem = isPlainlyNotProduction(current.name) && !hasUnnamed;
   const successor = likeliest((name, running) => {
-    if (isPlainlyNotProduction(name) && !mayBeTestSystem) return false;
+    if (running.length < neededCount || (isPlainlyNotProduction(name) && !mayBeTestSystem)) return false;
     const isRollout = running.every(({ namedAtMs = nowMs }) => nowMs - namedAtMs <= ROLLOUT_MS);
-    return (isVacated && isRollout) || outranks(name, current.name);
+    return (isVacated && isRollout) || (own.every(hasLeft) && outranks(name, current.name));
   });
   if (successor === null) return current;
   return { name: successor, ...(current.name !== null && { former: { name: current.name, leftAtMs: nowMs } }) };
+}
+
+/**
+ * How many members another name needs to succeed `own`. A member that is DOWN has not left, so a copy never hides the outage
+ * of a service. But if the last members have left after that crash, a rollout has gone on, and it ends at full strength.
+ */
+function countSuccessorsNeeded(own: readonly Member[], nowMs: number): number {
+  if (own.some(isRunning)) return Infinity;
+  const crashed = own.filter((member) => !hasLeft(member));
+  if (crashed.length === 0) return 1;
+  // A member that is leaving, or that the current command has ended, has no time of its end yet.
+  const endMsOf = ({ gone }: Member): number => gone?.atMs ?? nowMs;
+  const crashedAtMs = Math.max(...crashed.map(endMsOf));
+  const hasLeftSince = (member: Member): boolean => member.record.status !== 'DOWN' && endMsOf(member) > crashedAtMs;
+  if (!own.some(hasLeftSince)) return Infinity;
+  return Math.max(crashed.length + 1, ...crashed.map(({ gone }) => gone?.strength ?? 0));
 }
 
 /**
