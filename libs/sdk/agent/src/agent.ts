@@ -6,7 +6,7 @@
  * the service: an unreachable cluster is only logged.
  */
 import { hostname } from 'node:os';
-import { messageOf, onTimers, type Timers, timersIn } from '@muster/base';
+import { onTimers, type Timers, timersIn } from '@muster/base';
 import {
   type Beat,
   type CallReport,
@@ -36,6 +36,7 @@ import {
 import { ClientTls } from '@muster/net';
 import { agentMetrics, type AgentMetrics } from './heartbeats/agent-metrics.js';
 import { BusLane } from './heartbeats/bus-lane.js';
+import { BusSender } from './heartbeats/bus-sender.js';
 import { ConsumerHealth } from './consumers/consumer-health.js';
 import type {
   ConsumerPort,
@@ -94,14 +95,13 @@ export class Agent {
   private readonly metrics: AgentMetrics;
   private readonly shared = new SharedCounters();
   private readonly source: MainFactsSource;
-  private readonly bus: BusLane | null;
+  private readonly bus: BusSender;
   private readonly kafka: KafkaBeats | null;
   private readonly id: HeldNodeId;
   private readonly engine: EngineHost;
   private readonly options: AgentOptions;
   private readonly leases: LeaseClient;
   private readonly timers: Timers;
-  private wasSentByBus = false;
 
   constructor(given: AgentOptions) {
     const options = (this.options = given?.enabled === false ? SWITCHED_OFF : given);
@@ -132,7 +132,7 @@ export class Agent {
     this.metrics = agentMetrics(options.metrics, this.shared);
     this.kafka = kafka && new KafkaBeats(kafka, this.logger, () => this.shared.get('kafkaAllowed') === 1);
     const bus = options.bus ?? this.kafka;
-    this.bus = bus && new BusLane(bus, this.intervalMs, this.timers);
+    this.bus = new BusSender(bus && new BusLane(bus, this.intervalMs, this.timers), this.metrics, this.shared);
     this.listeners = new Listeners(options, this.logger, () => this.currentIncarnation);
     this.engine = new EngineHost({
       useWorker: options.worker ?? !RUNS_FROM_SOURCE,
@@ -147,7 +147,7 @@ export class Agent {
         if (this.facts.httpUrl === null) this.leases.doubt('the probe port has closed, which looks like a crash');
       },
     });
-    this.lastBeats = new LastBeats(this.engine, (beat) => this.sendByBus(beat), this.timers);
+    this.lastBeats = new LastBeats(this.engine, (beat) => this.bus.send(beat), this.timers);
     this.leases = this.leaseClient();
     announceAgent(options);
     // The node id is locked last, so that a constructor that throws leaves no id locked.
@@ -167,8 +167,8 @@ export class Agent {
   get isAdmitted(): boolean {
     const { coordinators } = this.options;
     if (this.options === SWITCHED_OFF) return true;
-    if (typeof coordinators !== 'function' && coordinators.length === 0) return this.wasSentByBus;
-    return this.shared.get('laneOpens') > 0 && (this.wasSentByBus || this.shared.get('sentDirect') > 0);
+    if (typeof coordinators !== 'function' && coordinators.length === 0) return this.bus.hasSent;
+    return this.shared.get('laneOpens') > 0 && (this.bus.hasSent || this.shared.get('sentDirect') > 0);
   }
 
   /** The incarnation numbers this start of the node. It is raised if the cluster knows a greater number. */
@@ -464,21 +464,7 @@ export class Agent {
     this.facts = this.source.take(Math.max(0, nowMs - dueMonoMs));
     this.latest = completed(draft, this.facts);
     const facts = this.facts;
-    this.engine.post({ kind: 'confirmed', seq: draft.seq, reason: await this.sendByBus(this.latest), facts });
-  }
-
-  /** Sends the heartbeat by the bus. Returns null on success, and otherwise the reason for the failure. */
-  private async sendByBus(beat: Beat): Promise<string | null> {
-    if (this.bus === null) return 'there is no bus';
-    try {
-      await this.bus.sendBeat(beat, this.shared.get('compactBeats') === 1);
-      this.metrics.sentByBus();
-      this.wasSentByBus = true;
-      return null;
-    } catch (error) {
-      this.metrics.failedByBus();
-      return messageOf(error);
-    }
+    this.engine.post({ kind: 'confirmed', seq: draft.seq, reason: await this.bus.send(this.latest), facts });
   }
 
   private async leaveOnce(): Promise<void> {
