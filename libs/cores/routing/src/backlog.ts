@@ -21,12 +21,17 @@ export function relieve(
   config: RoutingConfig,
 ): Weighted {
   const { inflight, quickest } = chosen.record;
-  if (quickest.lastMs < BACKLOG_MS_MIN || inflight < 2 || members.length < 2) return chosen;
+  if (inflight < 2 || members.length < 2) return chosen;
+  const waitMs = Math.max(quickest.lastMs, silenceOf(chosen, nowMs));
+  if (waitMs < BACKLOG_MS_MIN) return chosen;
   const at = random.nextInt(members.length - 1);
   const other = (members[at] === chosen ? members.at(-1) : members[at]) ?? chosen;
   const { record } = other;
   if (LEAD_RATIO * record.inflight >= inflight || record.trust() < 1 || succeedsLess(other, chosen, nowMs))
     return chosen;
-  const otherMs = Math.max(record.quickest.at(nowMs, config.latencyMemoryMs), nowMs - (record.silentSinceMs ?? nowMs));
-  return LEAD_RATIO * otherMs < quickest.lastMs ? other : chosen;
+  const otherMs = Math.max(record.quickest.at(nowMs, config.latencyMemoryMs), silenceOf(other, nowMs));
+  return LEAD_RATIO * otherMs < waitMs ? other : chosen;
 }
+
+/** A queue behind slow requests shows before any answer does. */
+const silenceOf = ({ record }: Weighted, nowMs: number): number => nowMs - (record.silentSinceMs ?? nowMs);

@@ -41,7 +41,11 @@ export function noMember(callee: Callee, view: ClusterView, fault: string): Clie
       `the members of ${service} announce no address: give their agents the option httpUrl`,
     );
   if (own.length > 0) {
-    const states = own.map(({ nodeId, status }) => `${nodeId} is ${status}`).slice(0, NAMED_MAX);
+    // Excluded members come first, because they run, and so are the surprise.
+    const states = own
+      .toSorted((member, other) => Number(other.isExcluded ?? false) - Number(member.isExcluded ?? false))
+      .slice(0, NAMED_MAX)
+      .map(({ nodeId, status, isExcluded }) => `${nodeId} is ${isExcluded ? 'excluded' : status}`);
     return new ClientError('NO_MEMBER', `no instance of ${formatCallee(callee)} takes requests: ${states.join(', ')}`);
   }
   const names = [...new Set(members.flatMap((member) => (member.url === null ? [] : member.service)))].toSorted();
