@@ -1,4 +1,4 @@
-/** `npm run simulate`: runs `raft`, `group`, `control`, `leases`, `sequences`, `harm` or `claims`, or by default the fault matrix (`matrix-command.ts`). */
+/** `npm run simulate`: runs `raft`, `group`, `control`, `leases`, `sequences`, `harm`, `claims` or `twin`, or by default the fault matrix (`matrix-command.ts`). */
 import { runControlCommand } from './control/control-command.js';
 import { runRaftCommand } from './raft/raft-command.js';
 
@@ -10,4 +10,5 @@ else if (word === 'leases') await (await import('./leases/lease-command.js')).ru
 else if (word === 'sequences') await (await import('./sequences/sequence-command.js')).runSequenceCommand(args);
 else if (word === 'harm') await (await import('./harm/harm-command.js')).runHarmCommand(args);
 else if (word === 'claims') await (await import('./claims/claims-command.js')).runClaimsCommand(args);
+else if (word === 'twin') await (await import('./twin/twin-command.js')).runTwinCommand(args);
 else await import('./matrix-command.js');

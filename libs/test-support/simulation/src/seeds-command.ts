@@ -1,5 +1,5 @@
 /**
- * `npm run simulate -- raft|group|control|leases|sequences|harm|claims [--seeds N]`: runs many seeds on one or more threads. Prints totals, and
+ * `npm run simulate -- raft|group|control|leases|sequences|harm|claims|twin [--seeds N]`: runs many seeds on one or more threads. Prints totals, and
  * violations with their seeds. Exits with 1 if an invariant is violated.
  */
 import { Command } from 'commander';
