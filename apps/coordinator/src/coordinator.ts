@@ -30,7 +30,7 @@ import { RaftGroup, SYSTEM_PLATFORM } from '@muster/raft-node';
 import { RaftLog } from '@muster/replicated-log';
 import { type RestartWatch, restartWatchOf } from './problems/restart-watch.js';
 import { ProblemInputs } from './recording/problem-inputs.js';
-import { type Access, coordinatorToken, isLoopback } from '@muster/service-host';
+import { type Access, coordinatorToken, isLoopback, type JoinRefusals } from '@muster/service-host';
 import type { Registry } from 'prom-client';
 import { AgreedState } from './agreement/agreed-state.js';
 import { ChangeTraces } from './agreement/change-traces.js';
@@ -72,6 +72,7 @@ export interface CoordinatorParts {
   readonly metrics: Registry;
   readonly logger: Logger;
   readonly access: Access;
+  readonly joinRefusals: JoinRefusals;
   readonly credentials: GroupCredentials;
   /** For peers with `https://` URLs. */
   readonly clientTls: ClientTls;
@@ -191,6 +192,7 @@ export class Coordinator {
     this.lanes = this.lanesOf();
     this.publisher = new Publisher({ cluster: this.cluster, bus, timers, metrics, logger });
     this.agent = this.ownAgent();
+    this.agent.reportRefusals({ turnedAway: () => parts.joinRefusals.reports() });
     observeState(parts.metrics, {
       cluster: this.cluster,
       pulse: (id) => this.detection.pulse(id, timers.nowMs()),
@@ -305,6 +307,7 @@ export class Coordinator {
       coordinatorId: nodeId,
       ...laneLimit(config.coordinator.lanesMax, logger),
       onFull: () => this.reports.limits.refuse('lanes'),
+      onRefused: (refused) => this.parts.joinRefusals.note(refused),
       whyNot: (authorization, nodeIds) => access.whyBody('agent', authorization, nodeIds),
       whyNotBeat: (authorization, beat) => access.whyBody('agent', authorization, [beat]),
       beat: (beat, authorization) => {

@@ -121,7 +121,7 @@ const coordinatorOf = (
   inject: [SERVICE_CONFIG, SERVICE_HOST, MESSAGE_BUS, Access, GroupCredentials, ClientTls, CONNECTION],
   useFactory: (
     config: CoordinatorConfig,
-    { nodeId, httpUrl, metrics, logger, health }: ServiceHost,
+    { nodeId, httpUrl, metrics, logger, health, joinRefusals }: ServiceHost,
     bus: MessageBus,
     access: Access,
     credentials: GroupCredentials,
@@ -137,6 +137,7 @@ const coordinatorOf = (
       metrics,
       logger,
       access,
+      joinRefusals,
       credentials,
       clientTls,
       timers,

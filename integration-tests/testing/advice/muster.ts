@@ -1,4 +1,5 @@
 import {
+  formatAdoptCommand,
   formatForgetCommand,
   formatRemovePeerCommand,
   formatResolveCommand,
@@ -9,8 +10,8 @@ import { eventually } from '@muster/testing';
 import { pasteIntoShell, stopAfterTest, type Suite } from './suite.js';
 
 export const MUSTER: Suite = {
-  title: 'muster explains a member, resolves a crash at start, and removes and forgets a lost one',
-  commands: ['muster-why', 'muster-forget', 'muster-resolve', 'muster-remove-peer'],
+  title: 'muster explains and adopts a member, resolves a crash at start, and removes and forgets a lost one',
+  commands: ['muster-why', 'muster-adopt', 'muster-forget', 'muster-resolve', 'muster-remove-peer'],
   async run(copy) {
     const group = stopAfterTest(await CoordinatorGroup.start({ count: 3, isApart: false }));
     const leader = await group.leader(60_000);
@@ -36,6 +37,21 @@ export const MUSTER: Suite = {
       (output) => output.includes('is resolved'),
       60_000,
     );
+    const beatIn = (nodeId: string, environment: string): Promise<Response> => {
+      const body = JSON.stringify({ nodeId, service: 'shop', tags: { 'muster-environment': environment } });
+      return fetch(`${leader.url}/cluster/beats`, { method: 'POST', headers, body });
+    };
+    await eventually(
+      'the second environment is excluded',
+      async () => {
+        await beatIn('shop-1', 'prod');
+        await beatIn('shop-2', 'eu-west');
+        return run(`${copy(formatWhyCommand('shop-2'))[0]} 2>&1 || true`);
+      },
+      (output) => output.includes('names the environment eu-west'),
+      60_000,
+    );
+    expect(await run(copy(formatAdoptCommand('shop-2'))[0])).toContain('eu-west');
     lost.kill();
     await eventually(
       'the member is down',

@@ -1,7 +1,7 @@
 /** Keeps the proxy informed of the members, reports its findings through the agent, and closes it last. */
 import type { Socket } from 'node:net';
 import { Agent } from '@muster/agent';
-import type { FrontHandlers } from '@muster/service-host';
+import { type FrontHandlers, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import {
   type BeforeApplicationShutdown,
   Inject,
@@ -25,6 +25,7 @@ export class DataPath implements OnModuleInit, BeforeApplicationShutdown, OnAppl
     private readonly reachability: ReachabilityWatch,
     private readonly agent: Agent,
     @Inject(MEMBERSHIP_SOURCE) private readonly source: MembershipSource,
+    @Inject(SERVICE_HOST) private readonly host: ServiceHost,
   ) {}
 
   /** Requests that arrive before the view get 503 and a hint. They are not queued. */
@@ -55,7 +56,10 @@ export class DataPath implements OnModuleInit, BeforeApplicationShutdown, OnAppl
     agent.registerCheck('view', () => view.readiness());
     agent.reportUnreached(() => reachability.unreached());
     agent.reportCalls(() => [...proxy.unserved.reports(performance.now()), ...threads.unserved()]);
-    agent.reportShed(() => shedTotals([...proxy.shed.reports(performance.now()), ...threads.shed()]));
+    agent.reportRefusals({
+      turnedAway: () => this.host.joinRefusals.reports(),
+      shed: () => shedTotals([...proxy.shed.reports(performance.now()), ...threads.shed()]),
+    });
     agent.reportFaulted(() => strongestFindings([...proxy.findings(), ...threads.findings()]));
   }
 

@@ -3,8 +3,9 @@ import { UnservedTally } from './unserved-tally.js';
 test('refusals are reported for a service that has left or has a route, and not for a made-up name', () => {
   const tally = new UnservedTally();
   tally.update([
-    { service: 'left', status: 'LEFT' },
-    { service: 'closed', status: 'HEALTHY' },
+    { nodeId: 'a', service: 'left', status: 'LEFT' },
+    { nodeId: 'b', service: 'left', status: 'HEALTHY', excluded: { cause: 'environment' } },
+    { nodeId: 'c', service: 'closed', status: 'HEALTHY' },
   ]);
   for (const nowMs of [0, 5000])
     for (const name of ['left', 'closed', 'typo', 'routed']) tally.refused(name, name === 'routed', nowMs);

@@ -1,13 +1,14 @@
 /** Counts the requests for services without a member, so that coordinators learn that somebody still needs them. Pure. */
-import { type CallReport, isLive, type MemberStatusView } from '@muster/contracts';
+import type { CallReport } from '@muster/contracts';
+import { type PossibleTaker, takersOf } from '@muster/membership';
 import { Streak } from './streak.js';
 
 const KEPT_MS = 120_000;
 
 export class UnservedTally {
   private readonly streaks = new Map<string, Streak>();
-  private members: readonly Pick<MemberStatusView, 'service' | 'status'>[] = [];
-  /** Whether each listed service has a live member. Built on demand, so that a gateway without refusals does no work. */
+  private members: readonly (PossibleTaker & { readonly service: string })[] = [];
+  /** Whether each listed service has a member that takes requests. Built on demand, so that a gateway without refusals does no work. */
   private services: Map<string, boolean> | null = null;
 
   update(members: UnservedTally['members']): void {
@@ -37,10 +38,10 @@ export class UnservedTally {
   }
 
   private isServed(name: string): boolean | undefined {
-    this.services ??= this.members.reduce(
-      (all, { service, status }) => all.set(service, all.get(service) === true || isLive(status)),
-      new Map<string, boolean>(),
-    );
+    this.services ??= new Map([
+      ...this.members.map(({ service }) => [service, false] as const),
+      ...takersOf(this.members).map(({ service }) => [service, true] as const),
+    ]);
     return this.services.get(name);
   }
 }

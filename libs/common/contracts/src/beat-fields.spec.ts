@@ -175,6 +175,7 @@ const usual: Beat = {
   threadPool: { size: 4, waitMs: 900, filledBy: 'crypto', operation: 'pbkdf2' },
   hotFunction: { at: 'rateOf (tax.js:41)', library: 'lodash', share: 0.9 },
   hasIgnoredStop: true,
+  turnedAway: [{ reason: 'no-token', streak: 6, streakMs: 9000, lastMs: 40, addresses: ['10.0.0.7'] }],
   shed: [{ service: 'shop', reason: 'memory', failed: 3, streak: 9, streakMs: 20_000, lastMs: 40, limit: 8000 }],
   runtime: { name: 'python', version: '3.13.1' },
   observes: ['work', 'calls'],

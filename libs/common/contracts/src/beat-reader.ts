@@ -47,6 +47,7 @@ export function readBeat(json: unknown): Beat | null {
     runtime,
     observes,
     uncounted,
+    turnedAway,
   } = json;
   if (!(v === 1)) return null;
   if (!(isText(nodeId, 0, Infinity) && NODE_ID.test(nodeId))) return null;
@@ -94,6 +95,8 @@ export function readBeat(json: unknown): Beat | null {
   if (observesRead === null) return null;
   const uncountedRead = uncounted === undefined ? undefined : readList(uncounted, 8, readUncountedItem);
   if (uncountedRead === null) return null;
+  const turnedAwayRead = turnedAway === undefined ? undefined : readList(turnedAway, 16, readTurnedAwayItem);
+  if (turnedAwayRead === null) return null;
   const result: Beat = {
     v,
     nodeId,
@@ -126,6 +129,26 @@ export function readBeat(json: unknown): Beat | null {
   if (runtimeRead !== undefined) result.runtime = runtimeRead;
   if (observesRead !== undefined) result.observes = observesRead;
   if (uncountedRead !== undefined) result.uncounted = uncountedRead;
+  if (turnedAwayRead !== undefined) result.turnedAway = turnedAwayRead;
+  return result;
+}
+
+function readTurnedAwayItem(json: unknown): NonNullable<Beat['turnedAway']>[number] | null {
+  if (!isFields(json)) return null;
+  const { reason, streak, streakMs, lastMs, addresses } = json;
+  if (!isText(reason, 1, 32)) return null;
+  if (!isWhole(streak, 0, Infinity)) return null;
+  if (!isNumber(streakMs, 0, Infinity)) return null;
+  if (!isNumber(lastMs, 0, Infinity)) return null;
+  const addressesRead = readList(addresses, 3, (one) => (isText(one, 0, 64) ? one : null));
+  if (addressesRead === null) return null;
+  const result: NonNullable<Beat['turnedAway']>[number] = {
+    reason,
+    streak,
+    streakMs,
+    lastMs,
+    addresses: addressesRead,
+  };
   return result;
 }
 

@@ -44,6 +44,7 @@ import {
   WAITING_ROUTES_MAX,
   waitingSchema,
 } from './traffic.js';
+import { TURNED_AWAY_MAX, turnedAwaySchema } from './turned-away.js';
 
 export const ratio = z.number().min(0).max(1);
 
@@ -222,5 +223,7 @@ export const beatSchema = z.object({
   observes: observesSchema.optional(),
   /** The work that is missing from the counts. It is sent together with `observes`. Absent beside that: none is known. */
   uncounted: z.array(uncountedSchema).max(UNCOUNTED_MAX).optional(),
+  /** Attempts to join that the sender, a coordinator or gateway, has lately refused. Absent: none. */
+  turnedAway: z.array(turnedAwaySchema).max(TURNED_AWAY_MAX).optional(),
 });
 export type Beat = z.infer<typeof beatSchema>;

@@ -343,3 +343,4 @@ export * from './recording.js';
 export * from './leases.js';
 export * from './peers.js';
 export * from './performance.js';
+export * from './turned-away.js';

@@ -35,7 +35,7 @@ export const problemKeySchema = z
     'must be such as service/billing, group/orders or zone/eu-1',
   );
 
-const CLUSTER_PROBLEMS = ['bus', 'majority', 'silence', 'behind', 'restart'];
+const CLUSTER_PROBLEMS = ['bus', 'majority', 'silence', 'behind', 'restart', 'refused', 'shedding'];
 
 /** Why no problem can ever have this key; null if one can. Groups and Kafkas may have any name. */
 export function problemKeyFault(key: string): string | null {
@@ -60,6 +60,7 @@ export function problemKeyFault(key: string): string | null {
 export const problemCauseSchema = z.object({
   /**
    * `dependency`, `service`, `version`, `connection`, `group`, `check`, `host`, `zone`, `entry` or `external`; more may be added.
+   * `muster`: Muster itself withholds requests or membership.
    * `unknown`: the evidence ends here, and names no cause.
    */
   kind: z.string(),
@@ -169,13 +170,13 @@ export const problemSchema = z.object({
   earlier: z.string().optional(),
   /** The key of the larger problem in which it was merged. */
   partOf: z.string().optional(),
-  /** Absent for jobs and for Muster itself. A stored problem may lack the fields from here on. */
+  /** Absent for jobs, and for trouble that only limits what Muster sees. A stored problem may lack the fields from here on. */
   cause: problemCauseSchema.optional(),
   /**
    * What is wrong with the cause, which tells two faults of it apart: `unavailable`, `address`, `auth`, `overload`, `timeout`,
    * `schema`, `pool`, `local`, `disk`, `bug`, `starved`, `evicted`, `down`, `start`, `job`, `unconsumed`, `rejected`,
    * `no-traffic`, `caught-errors`, `writes-lost`, `dry-topic`, `dead-letters`,
-   * `partitions-unheld`, `no-subscriber` or `other`.
+   * `partitions-unheld`, `no-subscriber`, `withheld` or `other`.
    * Where Kubernetes reports it, `down` becomes `oom-killed` or `pod-evicted`.
    * A slowdown has `slow-` and where its time goes, such as `slow-target`. More may be added. Absent: not known.
    */

@@ -11,6 +11,8 @@ export const exclusionSentence = (exclusion: Exclusion): string =>
 
 /** `adopt`: the command that adopts the member. Omit it where a button does that. */
 export function exclusionRemedy({ cause }: Exclusion, adopt?: string): string {
+  if (cause === 'address')
+    return 'Let it announce an address at which the gateways reach it, with MUSTER_NODE_ADVERTISE_HOST, and for a published port MUSTER_NODE_ADVERTISE_PORT.';
   if (cause !== 'environment')
     return 'Start it with an agent token in MUSTER_TOKEN, and let it reach the coordinators. Register a checked member again with a token.';
   const step = adopt === undefined ? 'adopt it.' : `run ${asCommand(adopt)}`;

@@ -70,6 +70,9 @@ export function withProblems(
     const all = problems.filter((problem) => concerns(problem, service.name));
     const problem = all.find(({ kind }) => kind !== 'back') ?? all[0];
     if (problem === undefined) return service;
+    // A service that Muster keeps out looks as if it had been stopped.
+    if (problem.cause?.kind === 'muster' && service.state === 'down')
+      return { ...service, trouble: 'down', reason: plain(problem.title) };
     const affected = affectedIn(problem, `service/${service.name}`);
     return affected === undefined ? withOwnProblem(service, problem) : asVictim(service, problem, affected, members);
   });

@@ -50,3 +50,4 @@ export * from './mixtures.js';
 export * from './own-services.js';
 export { countVoters, hindranceOf, ownHindranceOf, type VoterCount } from './voters.js';
 export { listOperatorSteps, type OperatorStep } from './operator-steps.js';
+export { isPlainlyNotProduction } from './environments.js';

@@ -31,6 +31,7 @@ export const COMMANDS = {
   'dns-pods': 'kubectl -n kube-system get pods -l k8s-app=kube-dns',
   'dns-lookup': 'getent hosts -- {host}',
   'muster-why': 'muster why {nodeId}',
+  'muster-adopt': 'muster adopt {nodeId}',
   'muster-forget': 'muster forget {nodeId}',
   'muster-resolve': 'muster resolve {key}',
   'muster-remove-peer': 'muster raft peers remove {nodeId}',
@@ -40,6 +41,7 @@ export type CommandName = keyof typeof COMMANDS;
 
 /** These commands change the cluster, and all others only read. */
 const CHANGING_COMMANDS: ReadonlySet<CommandName | undefined> = new Set([
+  'muster-adopt',
   'muster-forget',
   'muster-resolve',
   'muster-remove-peer',
@@ -95,6 +97,7 @@ export const formatLookupCommand = (host: string): string => formatCommand('dns-
 export const formatWhyCommand = (nodeId: string): string => formatCommand('muster-why', { nodeId });
 
 export const formatResolveCommand = (key: string): string => formatCommand('muster-resolve', { key });
+export const formatAdoptCommand = (nodeId: string): string => formatCommand('muster-adopt', { nodeId });
 export const formatForgetCommand = (nodeId: string): string => formatCommand('muster-forget', { nodeId });
 
 export const formatRemovePeerCommand = (nodeId = 'NAME'): string => formatCommand('muster-remove-peer', { nodeId });

@@ -5,6 +5,7 @@ export {
   findCommandName,
   formatDescribeTopicCommand,
   formatDnsPodsCommand,
+  formatAdoptCommand,
   formatForgetCommand,
   formatResolveCommand,
   formatLeaderlessCommand,

@@ -118,3 +118,4 @@ export { areAllCallsKnown, listAddressesOnlyIn } from './releases/starts.js';
 export { addPodToLastWords } from './processes/last-words.js';
 export { DESTINATION } from './targets/addresses.js';
 export { formatHandled } from './processes/handled.js';
+export { isOnBehalfOfService } from './processes/shed.js';

@@ -8,8 +8,10 @@ import type {
   NearLimit,
   Peers,
   RouteReport,
+  Shed,
   ThreadPool,
   TopOperations,
+  TurnedAway,
   Usage,
   Waiting,
 } from '@muster/contracts';
@@ -76,6 +78,10 @@ export interface Report {
   readonly nearLimits: readonly NearLimit[];
   /** This is the time for which the process has been near a resource limit. */
   readonly nearForMs: number;
+  /** A gateway lists here the requests that it fails itself. */
+  readonly shed: readonly Shed[];
+  /** A coordinator or gateway lists here the attempts to join that it refuses. */
+  readonly turnedAway: readonly TurnedAway[];
   readonly blockedAt: string | undefined;
   /**
    * This text lists what the agent cannot observe in the process. `environmentSchema` in the

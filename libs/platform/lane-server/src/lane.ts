@@ -110,6 +110,10 @@ export class Lane {
     socket.on('close', () => this.end());
   }
 
+  get address(): string | undefined {
+    return this.socket.remoteAddress;
+  }
+
   /** Reads the bytes that arrived with the upgrade request. */
   begin(head: Buffer): void {
     if (head.length > 0) this.read(head);

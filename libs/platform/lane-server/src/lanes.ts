@@ -45,6 +45,8 @@ export interface LanesOptions {
   readonly lanesMax: number;
   /** Called for each lane that is refused because `lanesMax` is reached. */
   readonly onFull?: () => void;
+  /** Called for each lane or beat that is refused, with the code of the error. */
+  readonly onRefused?: (refused: { code: string; hasToken: boolean; address: string | undefined }) => void;
   /** Advice for the error message when `lanesMax` is reached. Default: the advice for coordinators. */
   readonly whenFull?: string;
   /** Why this credential may not open a lane or act for these nodes; null if it may. */
@@ -110,6 +112,9 @@ export class Lanes implements LaneListener {
     if (refusal !== null) {
       if (refusal.code === 'LANES_EXHAUSTED') this.options.onFull?.();
       metrics.laneRefused(refusal.code, request.socket.remoteAddress);
+      // A request without an agent's protocol is no attempt to join.
+      if (request.headers.upgrade?.toLowerCase().startsWith('muster'))
+        this.noteRefusal(refusal, { authorization, address: request.socket.remoteAddress });
       return refuseUpgrade(stream, refusal);
     }
     acceptUpgrade(stream);
@@ -236,8 +241,19 @@ export class Lanes implements LaneListener {
     if (before === undefined) changed(nodeId, incarnation, 'open');
   }
 
-  private mayStay({ authorization }: Lane, nodeId: string | undefined): boolean {
-    return this.options.whyNot(authorization, nodeId === undefined ? [] : [nodeId]) === null;
+  private mayStay(lane: Lane, nodeId: string | undefined): boolean {
+    return (
+      this.noteRefusal(this.options.whyNot(lane.authorization, nodeId === undefined ? [] : [nodeId]), lane) === null
+    );
+  }
+
+  /** Returns the refusal that it is given. */
+  private noteRefusal(
+    refusal: ErrorBody | null,
+    { authorization, address }: Pick<Lane, 'authorization' | 'address'>,
+  ): ErrorBody | null {
+    if (refusal !== null) this.options.onRefused?.({ code: refusal.code, hasToken: Boolean(authorization), address });
+    return refusal;
   }
 
   private welcomeAll(): void {
@@ -274,7 +290,7 @@ export class Lanes implements LaneListener {
   private take(lane: Lane, beat: Beat): BeatResult {
     const reason =
       beat.nodeId === lane.identity?.nodeId
-        ? this.options.whyNotBeat?.(lane.authorization, beat)?.message
+        ? this.noteRefusal(this.options.whyNotBeat?.(lane.authorization, beat) ?? null, lane)?.message
         : `this lane belongs to '${lane.identity?.nodeId}': each node opens its own`;
     if (reason !== undefined) return { nodeId: beat.nodeId, outcome: 'rejected', knownIncarnation: null, reason };
     const result = this.options.beat(beat, lane.authorization);

@@ -13,6 +13,7 @@ import type { TlsFiles } from '@muster/config';
 import { LANE_PATH, type Logger } from '@muster/contracts';
 import { traceRequest } from '@muster/telemetry';
 import { Counter, Histogram } from 'prom-client';
+import { asksForLane, type JoinRefusals } from './access/join-refusals.js';
 import type { AppError } from './app-error.js';
 import { IDLE_CONNECTIONS_MAX, IdleConnections } from './bodies/idle-connections.js';
 import { answerClientError, isUnfinished } from './client-errors.js';
@@ -38,6 +39,8 @@ export interface FrontIdentity extends SelfIdentity {
   readonly tracer?: Tracer | undefined;
   /** Host names under which the service is reached, beside addresses. */
   readonly ownNames: readonly string[];
+  /** Counts the direct lanes that are refused here. Default: none are counted. */
+  readonly joinRefusals?: JoinRefusals;
   /** Null admits a request for a direct lane. Default: all are admitted. */
   readonly whyNoLane?: (request: IncomingMessage) => AppError | null;
 }
@@ -369,14 +372,19 @@ export class HttpFront {
   /** Null if the request is allowed, otherwise a function that sends the refusal. */
   private refusalOf(request: IncomingMessage, isUpgrade: boolean): ((response: ServerResponse) => void) | null {
     const { method = '', headers, socket } = request;
-    if (this.isPlainHere(socket)) return refusePlain;
+    const counted = (code: string, refuse: (response: ServerResponse) => void): typeof refuse => {
+      if (asksForLane(request)) this.identity?.joinRefusals?.noteRequest(code, request);
+      return refuse;
+    };
+    if (this.isPlainHere(socket)) return counted('HTTPS_NEEDED', refusePlain);
     const uncertified = this.tls === null ? null : whyUncertified(socket, this.tls.clientCerts);
-    if (uncertified !== null) return (response) => refuseUncertified(response, uncertified);
+    if (uncertified !== null)
+      return counted('CERTIFICATE_REQUIRED', (response) => refuseUncertified(response, uncertified));
     const foreign = whyForeign({ method, headers, isUpgrade }, this.identity?.ownNames ?? []);
     if (foreign !== null && !this.admitsForeign(request)) return (response) => refuseForeign(response, foreign);
     const isLane = isUpgrade && pathOf(request.url ?? '/') === LANE_PATH;
     const refusal = isLane ? (this.identity?.whyNoLane?.(request) ?? null) : null;
-    return refusal === null ? null : (response) => refuseLane(response, refusal);
+    return refusal === null ? null : counted(refusal.code, (response) => refuseLane(response, refusal));
   }
 
   /** An exception in the data path fails one request, not the whole process. */

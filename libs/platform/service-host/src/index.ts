@@ -46,3 +46,4 @@ export { startThreadFront } from './threads/thread-front.js';
 export { listenFailure } from './start-failure.js';
 export { lastingFilesMax, openFilesMax, requireFileToWait, RESERVED_FILES } from './open-files.js';
 export { chooseEncoding, type Encoding } from './choose-encoding.js';
+export { JoinRefusals, type RefusedJoin } from './access/join-refusals.js';

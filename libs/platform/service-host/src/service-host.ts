@@ -6,6 +6,7 @@ import type { Logger } from '@muster/contracts';
 import type { HealthRegistry } from '@muster/telemetry';
 import type { Registry } from 'prom-client';
 import type { AccessConfig } from './access/access-of.js';
+import type { JoinRefusals } from './access/join-refusals.js';
 
 /** The part of a service's configuration that the host reads. */
 export interface HostedConfig {
@@ -35,6 +36,7 @@ export interface ServiceHost {
   readonly logger: Logger;
   readonly metrics: Registry;
   readonly health: HealthRegistry;
+  readonly joinRefusals: JoinRefusals;
   /** Absent while tracing is off. */
   readonly tracer?: Tracer | undefined;
 }

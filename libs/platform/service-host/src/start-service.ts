@@ -23,6 +23,8 @@ import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fa
 import type { Logger as PinoLogger } from 'pino';
 import { Counter } from 'prom-client';
 import { enforce, type Gate } from './access/gate.js';
+import { JoinRefusals } from './access/join-refusals.js';
+import { countRefusedJoins } from './access/refused-joins.js';
 import { StatedRoutes } from './access/stated-routes.js';
 import { laneGate, metricsGate } from './access/token-gate.js';
 import { AppErrorFilter, type Reply } from './app-error.filter.js';
@@ -149,7 +151,13 @@ async function startBehind<C extends HostedConfig>(
   });
   const identity = { service, version, nodeId, logger, metrics };
   const tracing = await startTracing(definition.env, identity);
-  const host: ServiceHost = { ...identity, httpUrl: httpUrlOf(config, port), health, tracer: tracing?.tracer };
+  const host: ServiceHost = {
+    ...identity,
+    httpUrl: httpUrlOf(config, port),
+    health,
+    joinRefusals: new JoinRefusals(),
+    tracer: tracing?.tracer,
+  };
   exposeReadiness(host.metrics, health);
   const unwatch = tls === null ? undefined : watchCertificates(tls, { metrics, logger });
   const gates = { whyNotScrape: metricsGate(config, host), whyNoLane: laneGate(config, host) };
@@ -190,7 +198,10 @@ async function addRoutes<C extends HostedConfig>(
 ): Promise<void> {
   const routes = new StatedRoutes(app, config);
   const gate = definition.gate?.(app, config, host);
-  if (gate !== undefined) enforce(app, gate, host.logger);
+  if (gate !== undefined) {
+    countRefusedJoins(app, gate, host.joinRefusals);
+    enforce(app, gate, host.logger);
+  }
   serveApiDocs(app, host, routes.all, async (document) => {
     await definition.describeApi?.(document);
     if (definition.isSheddable !== undefined) describeShedding(document, definition.isSheddable);

@@ -13,7 +13,6 @@ import {
   type CheckResult,
   type Ending,
   type Faulted,
-  type Shed,
   type Logger,
   type MessageBus,
   type Unreached,
@@ -60,10 +59,10 @@ import { type HeldNodeId, heldOrGiven } from './identity/held-node-id.js';
 import { serviceOf } from './identity/origin.js';
 import { defaultNodeId, incarnationAt, incarnationBeyond } from './identity/incarnation.js';
 import { KafkaBeats } from './heartbeats/kafka-beats.js';
-import { LastBeats } from './heartbeats/last-beats.js';
+import { LastBeats, logDeparture } from './heartbeats/last-beats.js';
 import { Listeners } from './heartbeats/listeners.js';
 import { loggerOf } from './runtime/logger.js';
-import { MainFactsSource } from './heartbeats/main-facts.js';
+import { MainFactsSource, type Refusals } from './heartbeats/main-facts.js';
 import { type AgentOptions, type DrainListener, intervalMsOf, kafkaOf, SWITCHED_OFF } from './options/options.js';
 import { announceAgent, ignoredStopIn, lateIdentityIn, seedsIn } from './identity/preloaded.js';
 import type { RequestSource } from './requests/requests.js';
@@ -288,9 +287,9 @@ export class Agent {
     this.source.faulted = source;
   }
 
-  /** Gateways pass a function that lists the requests that they fail themselves. Each heartbeat carries that list. */
-  reportShed(source: () => readonly Shed[]): void {
-    this.source.shed = source;
+  /** Coordinators and gateways pass functions that list what they refuse. Each heartbeat carries those lists. */
+  reportRefusals(sources: Refusals): void {
+    this.source.refusals = sources;
   }
 
   /** Gateways pass a function that lists their calls. Heartbeats carry that list in place of the counted calls. */
@@ -473,12 +472,7 @@ export class Agent {
     if (this.state !== 'leaving') return;
     this.state = 'left';
     const wasAccepted = await this.lastBeats.send(this.lastBeat('left'));
-    if (wasAccepted) this.logger.info({ incarnation: this.currentIncarnation }, 'left the cluster');
-    else
-      this.logger.warn(
-        { incarnation: this.currentIncarnation },
-        'could not announce its departure: the cluster will report this node as failed',
-      );
+    logDeparture(this.logger, this.currentIncarnation, wasAccepted);
     // The leases are put in doubt but are still renewed, because the application may go on working after it has left.
     if (!wasAccepted) this.leases.doubt('the cluster has not heard of the leave, and may take it for a crash');
     this.close();

@@ -21,6 +21,7 @@ import { ofLimits } from '../../terminal/limit-findings.js';
 import { ofMixtures } from '../../terminal/mixture-findings.js';
 import { cutFindings, listCauses } from '../../terminal/one-screen.js';
 import { ofReceivers, ofTeams } from '../../terminal/receiver-findings.js';
+import { ofWithheld } from '../../terminal/withheld-findings.js';
 import { findUncountedWork } from './doctor-coverage.js';
 import { isGroups } from './groups.js';
 
@@ -54,6 +55,7 @@ export async function runDoctor(context: CliContext, options: ClusterOptions, se
     ...ofMixtures(Object.values(status.membership)),
     ...ofGroups(groups, living),
     ...ofLimits(reports, problems),
+    ...ofWithheld(problems),
     ...uncounted,
     ...ofReceivers(problems),
     ...ofTeams(problems, teamsByService(Object.values(status.membership))),

@@ -113,6 +113,13 @@ const FAULTS = {
   'run-failed': { repair: 'job', released: 'job' },
   'run-missed': { repair: 'schedule', released: 'job' },
 
+  // The following faults are those of Muster itself, which withholds requests or membership.
+  'environment-excluded': { repair: 'environment', released: 'withheld' },
+  'address-excluded': { repair: 'address', released: 'withheld' },
+  'member-evicted': { repair: 'restart', released: 'withheld' },
+  'join-refused': { repair: 'credentials', released: 'withheld' },
+  'gateway-limit': { repair: 'limit', released: 'withheld' },
+
   // The following faults are slowdowns, named after where the added time is spent.
   slow: { released: 'slow' },
   'slow-target': { repair: 'waiting', released: `${SLOW_FAULT}target` },

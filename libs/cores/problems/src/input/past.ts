@@ -66,8 +66,9 @@ export class Past implements Memory {
   readonly openAt: Map<string, number>;
   readonly harmed: Map<string, LastHarm>;
   readonly heldUp: Memory['heldUp'];
+  /** Holds the observations of the previous evaluation. */
+  readonly seenBefore: Memory['seenSince'];
   private readonly nowUnixMs: number;
-  private readonly seenBefore: Memory['seenSince'];
 
   constructor(facts: Facts, problems: readonly JudgedProblem[], memory: Memory) {
     const { nowUnixMs } = facts;

@@ -4,7 +4,7 @@
  */
 import { FAILURES_MIN, sumBy, type Target } from '@muster/reports';
 import { isOwnFault } from '../input/errors.js';
-import { isUnseenHang } from '../input/prose.js';
+import { isUnseenHang, readRefusedStatus } from '../input/prose.js';
 import { countRecentFailures, countSlowCalls } from '../symptoms/of-calls.js';
 import type { WorkSymptom } from '../symptoms/loss.js';
 import { type CallsSymptom, filterByKind } from '../symptoms/symptom.js';
@@ -18,6 +18,7 @@ const QUEUE_FILLS_MS = 90_000;
 export function explainByCalls(graph: Graph, context: Context): void {
   linkFailingWork(graph, context);
   linkSlowMembers(graph);
+  linkRefusingMembers(graph);
 }
 
 function linkFailingWork(graph: Graph, { past }: Context): void {
@@ -43,6 +44,16 @@ function linkSlowMembers(graph: Graph): void {
       .listMemberCalls(nodeId)
       .filter(({ symptom, calls }) => symptom.isWaiting && countSlowCalls(calls) > 0);
     graph.link(marked, [...new Set(waiting.map(({ symptom }) => symptom))], 'inferred');
+  }
+}
+
+/** A guard that cannot reach the server that it asks often refuses the request, so that server explains the refusals. */
+function linkRefusingMembers(graph: Graph): void {
+  for (const marked of graph.listUnlinked('member').filter(({ member }) => readRefusedStatus(member) !== undefined)) {
+    const failing = graph
+      .listMemberCalls(marked.member.nodeId)
+      .filter(({ symptom, calls }) => symptom.isFailing && !calls.isBackground && countRecentFailures(calls) > 0);
+    graph.link(marked, [...new Set(failing.map(({ symptom }) => symptom))], 'inferred');
   }
 }
 

@@ -7,6 +7,8 @@ import { isOwnMember } from '@muster/membership';
 import { LOST_SHARE, PATTERN_FROM } from '@muster/reports';
 import { type Facts, listServiceNames, type Watched } from '../input/facts.js';
 import { isBack, readLastWords, readLossKind } from '../input/prose.js';
+import { isSilencedBy } from '../symptoms/of-withheld.js';
+import { filterByKind } from '../symptoms/symptom.js';
 import { listServing } from '../topology/members.js';
 import type { Context } from '../topology/topology.js';
 import type { ZoneCause } from './cause.js';
@@ -25,7 +27,11 @@ function describeZone(zone: string | null, members: readonly Watched[]): Zone {
 
 export function explainByZone(graph: Graph, { facts, past, topology }: Context): void {
   if (!graph.symptoms.some(({ kind }) => kind === 'member')) return;
-  const expected = topology.services.flatMap((service) => service.expected);
+  // A member that is silent because Muster refuses it says nothing about its zone.
+  const [turnedAway] = filterByKind('turned-away', graph.symptoms);
+  const expected = topology.services
+    .flatMap((service) => service.expected)
+    .filter((member) => !isSilencedBy(turnedAway, member, facts));
   const membersByZone = Map.groupBy(expected, ({ zone }) => zone);
   const zones = Array.from(membersByZone, ([zone, members]) => describeZone(zone, members));
   const brakedZones = findBrakedZones(expected, facts);

@@ -16,6 +16,7 @@ import type {
   Symptom,
   SymptomOf,
   VersionSymptom,
+  WithheldSymptom,
 } from '../symptoms/symptom.js';
 import type { Service } from '../topology/topology.js';
 import type { Breakdown } from './breakdown.js';
@@ -257,6 +258,7 @@ type CauseWithEvidence =
   | RiseCause
   | SlowCause
   | RecoveryCause
+  | BaseCause<'withheld', WithheldSymptom>
   | { [Kind in MemberKind]: ServiceCause<Kind, MemberSymptom> }[MemberKind]
   | { [Kind in PlainKind]: ServiceCause<Kind, SymptomOf<Kind>> }[PlainKind]
   | { [Kind in LoneKind]: BaseCause<Kind, SymptomOf<Kind>> }[LoneKind];

@@ -13,6 +13,7 @@ import { CALLED_TARGETS } from './phases/called-targets.js';
 import { CALLERS } from './phases/callers.js';
 import { FAILING_WORK } from './phases/failing-work.js';
 import { LOST_MEMBERS } from './phases/lost-members.js';
+import { MUSTER_ITSELF } from './phases/muster-itself.js';
 import { OWN_FAULTS } from './phases/own-faults.js';
 import { SHARED_INFRASTRUCTURE } from './phases/shared-infrastructure.js';
 import { buildSlowdownsPhase } from './phases/slowdowns.js';
@@ -21,6 +22,7 @@ export function linkSymptoms(symptoms: readonly Symptom[], context: Context, add
   const graph = new Graph(symptoms);
   if (!symptoms.some(needsExplanation)) return graph;
   const phases: readonly Phase[] = [
+    MUSTER_ITSELF,
     LOST_MEMBERS,
     FAILING_WORK,
     CALLERS,

@@ -157,6 +157,9 @@ export const CAUSE_TRAITS = {
   run: USUAL,
   missed: USUAL,
 
+  // This cause is what Muster itself does: it keeps members out, refuses agents, or fails requests at a gateway.
+  withheld: { ...USUAL, priority: 0 },
+
   // These causes limit what Muster itself can observe.
   bus: { ...USUAL, verdict: { kind: 'bus', fault: undefined } },
   kafka: USUAL,

@@ -51,9 +51,9 @@ const CHUNK_LENGTH = 256_000;
 const LIFECYCLE_LOOKBACK_MS = 3_600_000;
 const LIFECYCLE_LENGTH_MAX = 1_000_000;
 
-function reportsTrouble({ results, nearLimits, mainLagMs }: Beat): boolean {
+function reportsTrouble({ results, nearLimits, mainLagMs, shed, turnedAway }: Beat): boolean {
   if (mainLagMs > 0) return true;
-  if ((nearLimits ?? results?.routes ?? results?.waiting) !== undefined) return true;
+  if ((nearLimits ?? shed ?? turnedAway ?? results?.routes ?? results?.waiting) !== undefined) return true;
   const calls = results?.calls ?? [];
   return calls.some(({ failures, overdue, slow, local }) => (failures ?? overdue ?? slow ?? local) !== undefined);
 }

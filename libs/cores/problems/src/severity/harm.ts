@@ -3,6 +3,8 @@
 export const HARMS = [
   /** Muster itself cannot work, so any other harm may go unseen. */
   'blind',
+  /** Muster keeps requests or leases from all members of a service that run, or does not let them join. */
+  'kept-out',
   'no-member',
   /** The share of a service's requests that fail is too high to be ordinary errors. */
   'requests-fail',
@@ -59,6 +61,10 @@ export const HARMS = [
   'reserve-lost',
   /** The service's calls fail, and Muster observes none of the work that may depend on them. */
   'not-known',
+  /** Muster would send the service no request, but none is seen to be asked for. */
+  'unrouted',
+  /** Agents are refused, and may be a stranger's. */
+  'not-joined',
   /** Muster itself works, but sees less than usual. */
   'less-seen',
   /** Muster works again, but has seen nothing for some time. */

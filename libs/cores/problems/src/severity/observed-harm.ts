@@ -17,10 +17,12 @@ import { isBatch } from '../links/slow-verdict.js';
 import type { LossSymptom, WorkSymptom } from '../symptoms/loss.js';
 import {
   type CallsSymptom,
+  filterByKind,
   type GroupSymptom,
+  type KeptOutSymptom,
   type LimitSymptom,
   type MemberSymptom,
-  filterByKind,
+  type ShedSymptom,
   type SlowSymptom,
   type Symptom,
   type UnheldSymptom,
@@ -33,6 +35,7 @@ import { countOnce } from './counted-once.js';
 import { isOutage, rateLoss } from './lost-work.js';
 import { assessUnfailedWork } from './unfailed-work.js';
 import { assessUnheldPartitions } from './unheld-partitions.js';
+import { assessKeptOut, assessShed } from './withheld.js';
 
 const HARMS_OF_GROUPS: Readonly<Record<GroupSymptom['condition'], HarmKind>> = {
   stuck: 'consumers-stopped',
@@ -48,6 +51,8 @@ export function assessHarm(key: string, symptoms: readonly Symptom[], context: C
   const shares = measureFailedShares(key, losses, context);
   const harms = symptoms.flatMap((symptom): Harm | [] => {
     if (symptom.kind === 'unheld') return assessUnheldPartitions(symptom, context.facts, wasCritical);
+    if (symptom.kind === 'kept-out') return assessKeptOut(symptom, context);
+    if (symptom.kind === 'shed') return assessShed(symptom, context);
     return symptom.kind === 'loss' ? [] : { key, kind: assessSymptom(symptom, context.facts) };
   });
   for (const ofSeries of Map.groupBy(losses, identifyLoss).values())
@@ -68,7 +73,10 @@ export function assessHarm(key: string, symptoms: readonly Symptom[], context: C
 const identifyLoss = (symptom: LossSymptom): string =>
   [symptom.form, symptom.route, symptom.form === 'failed' && symptom.isGradual].join();
 
-function assessSymptom(symptom: Exclude<Symptom, LossSymptom | UnheldSymptom>, facts: Facts): HarmKind {
+function assessSymptom(
+  symptom: Exclude<Symptom, LossSymptom | UnheldSymptom | KeptOutSymptom | ShedSymptom>,
+  facts: Facts,
+): HarmKind {
   switch (symptom.kind) {
     case 'bus':
       return 'blind';
@@ -76,6 +84,10 @@ function assessSymptom(symptom: Exclude<Symptom, LossSymptom | UnheldSymptom>, f
     case 'backlog':
     case 'full':
       return 'less-seen';
+    case 'turned-away':
+      return 'not-joined';
+    case 'locked-out':
+      return 'kept-out';
     case 'unwatched':
       return 'was-blind';
     case 'job':

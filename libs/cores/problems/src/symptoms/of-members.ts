@@ -1,8 +1,17 @@
 /** Finds members that are lost, unhealthy or too few, versions that fail, and processes that crash or near a limit. */
+import type { Failing } from '@muster/contracts';
 import { roleOf } from '@muster/membership';
-import { type Crashes, isOfRollout, LOOP_OVER_AFTER, NEAR_MS, PATTERN_FROM, QUICK_RETURN_MS } from '@muster/reports';
+import {
+  type Crashes,
+  isOfRollout,
+  LOOP_OVER_AFTER,
+  NEAR_MS,
+  PATTERN_FROM,
+  QUICK_RETURN_MS,
+  WINDOW_MS,
+} from '@muster/reports';
 import { type Facts, findLatest, convertToUnixMs, getFreshReport, isDealtWith, type Watched } from '../input/facts.js';
-import { isBack, isScoredForFailures, readLastWords, readLossKind } from '../input/prose.js';
+import { isBack, isScoredForFailures, readLastWords, readLossKind, readRefusedStatus } from '../input/prose.js';
 import { isExcused } from '../topology/members.js';
 import { compareReleases, listRollouts } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
@@ -45,15 +54,28 @@ function judgeMember(member: Watched, key: string, context: Context): Judgement 
   if (status === 'JOINING' && isMarkLasting) return { condition: 'not-ready', isMaterial: true };
   if (isDoubled(member, facts)) return { condition: 'doubled', isMaterial: true };
   if (isBack(member)) return judgeReturnedMember(member, key, context);
-  // A failure mark for errors is ignored here, because the failing routes get symptoms of their own.
-  if (mark !== undefined && mark.cause !== 'errors') {
-    // Being marked as failing opens no problem if the member is still starting, or has been slow only briefly. Both
-    // cases usually pass by themselves.
-    const isMaterial = status !== 'JOINING' && (mark.cause !== 'slow' || isMarkLasting);
-    if (isMaterial || status !== 'SUSPECT') return { condition: 'marked', isMaterial, sinceUnixMs: mark.sinceUnixMs };
-  }
+  const ofMark = mark && judgeMark(member, mark, facts);
+  if (ofMark !== undefined && (ofMark.isMaterial || status !== 'SUSPECT')) return ofMark;
   // A member that is only suspected of being down cannot open a problem, but does keep an open problem open.
   return status === 'SUSPECT' ? { condition: 'suspect', isMaterial: past.open.has(key) } : undefined;
+}
+
+function judgeMark(
+  member: Watched,
+  { cause, sinceUnixMs }: Failing,
+  { nowUnixMs, graceMs }: Facts,
+): Judgement | undefined {
+  const markedForMs = nowUnixMs - sinceUnixMs;
+  // A mark for errors is ignored, because the failing routes get symptoms of their own. A member that refuses what its
+  // peers serve has no failing route. Its mark must last, because gateways take it back if the refusals move on.
+  if (cause === 'errors')
+    return readRefusedStatus(member) === undefined
+      ? undefined
+      : { condition: 'marked', isMaterial: markedForMs >= WINDOW_MS, sinceUnixMs };
+  // Being marked as failing opens no problem if the member is still starting, or has been slow only briefly. Both
+  // cases usually pass by themselves.
+  const isMaterial = member.status !== 'JOINING' && (cause !== 'slow' || markedForMs >= graceMs);
+  return { condition: 'marked', isMaterial, sinceUnixMs };
 }
 
 /** The newer of two processes with one node id looks like a restart, although nothing has gone down. Its own trouble comes first. */

@@ -1,5 +1,5 @@
 /** Declares the kinds of symptoms. A symptom is an observation that something is worse than usual, without a reason. */
-import type { ConsumerGroup, Failures, NearLimit } from '@muster/contracts';
+import type { ConsumerGroup, Failures, NearLimit, Shed, TurnedAway } from '@muster/contracts';
 import type {
   Calls,
   Crashes,
@@ -202,7 +202,37 @@ export type OwnSymptom = Base &
     | { readonly kind: 'unwatched'; readonly restart: NonNullable<Facts['restart']> }
   );
 
+/** Muster keeps requests from all running members of a service, because they are excluded or evicted. */
+export interface KeptOutSymptom extends OfService {
+  readonly kind: 'kept-out';
+  readonly members: readonly Watched[];
+}
+
+/** Coordinators or gateways refuse agents that try to join. `by` is the node id of the server. */
+export interface TurnedAwaySymptom extends Base {
+  readonly kind: 'turned-away';
+  readonly refusals: readonly (TurnedAway & { readonly by: string })[];
+}
+
+/** A known service has no accepted member, because of its token or of the limit of members. */
+export interface LockedOutSymptom extends OfService {
+  readonly kind: 'locked-out';
+  readonly by: 'token' | 'limit';
+}
+
+/** Gateways fail requests for a service themselves. */
+export interface ShedSymptom extends OfService {
+  readonly kind: 'shed';
+  readonly refusals: readonly (Shed & { readonly by: Watched })[];
+  /** False if the gateways refuse on behalf of members that do not keep up. */
+  readonly isOwnLimit: boolean;
+  readonly failed: number;
+}
+
+export type WithheldSymptom = KeptOutSymptom | TurnedAwaySymptom | LockedOutSymptom | ShedSymptom;
+
 export type Symptom =
+  | WithheldSymptom
   | LossSymptom
   | ExternalSymptom
   | HandlerSymptom

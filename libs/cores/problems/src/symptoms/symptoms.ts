@@ -11,6 +11,7 @@ import { findCrashSymptoms, findMemberSymptoms, findShortageSymptoms, findVersio
 import { findMusterSymptoms } from './of-muster.js';
 import { findUnheldSymptoms } from './of-partitions.js';
 import { findSlowSymptoms } from './of-slow-work.js';
+import { findWithheldSymptoms } from './of-withheld.js';
 import { findHandlerSymptoms, findWorkSymptoms } from './of-work.js';
 import { filterByKind, type Symptom } from './symptom.js';
 
@@ -33,6 +34,7 @@ export function findSymptoms(context: Context): Symptom[] {
     ...findUnconsumedSymptoms(context),
     ...findGroupSymptoms(context),
     ...findUnheldSymptoms(context),
+    ...findWithheldSymptoms(context),
   ];
   const callSymptoms = findCallSymptoms(context, symptoms);
   return [

@@ -6,6 +6,7 @@ import { findLargestGroup, isConnections, isInTotals, findCommonestFailure } fro
 import type { Victim } from '../incidents/incidents.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
 import { truncate, TITLE_LENGTH_MAX } from '../input/limits.js';
+import { readRefusedStatus } from '../input/prose.js';
 import { isCause } from '../links/graph.js';
 import { findPresentShare } from '../severity/harm.js';
 import { losesWrites } from '../symptoms/loss.js';
@@ -76,9 +77,16 @@ function formatCalls({ target, calls, count, failed, slow }: CallsSymptom): stri
  * requests that fail or wait.
  */
 function wordEffect(victim: Victim, failedShare: number | undefined, facts: Facts): Effect {
-  const effect = formatLostMembers(victim) ?? formatGroupEffect(victim) ?? formatMissingSuccesses(victim);
+  const effect =
+    formatWithheld(victim) ?? formatLostMembers(victim) ?? formatGroupEffect(victim) ?? formatMissingSuccesses(victim);
   if (effect !== undefined) return { effect };
   return wordFailingWork(victim, failedShare) ?? { effect: formatHidden(victim) ?? formatDelay(victim, facts) };
+}
+
+function formatWithheld({ symptoms }: Victim): string | undefined {
+  if (symptoms.some(({ kind }) => kind === 'locked-out')) return 'no accepted member';
+  const [shed] = filterByKind('shed', symptoms);
+  return shed && `${formatCount(shed.failed, 'request')} refused by the gateway in 10 s`;
 }
 
 function formatHidden({ symptoms }: Victim): string | undefined {
@@ -100,6 +108,8 @@ function formatLostMembers(victim: Victim): string | undefined {
   if (hasCrashedOnCause(victim)) return `${formatCount(filterByKind('crash', symptoms).length, 'member')} crashed`;
   if (ofMembers.some(({ member }) => member.failing?.cause === 'check'))
     return formatMembers(ofMembers.length, 'fails a health check', 'fail a health check');
+  const refusing = ofMembers.find(({ member }) => readRefusedStatus(member) !== undefined)?.member;
+  if (refusing !== undefined) return `${refusing.nodeId} returns ${readRefusedStatus(refusing)}`;
   const memberCount = listMembersWithSymptoms(ofMembers).length;
   if (link.to.kind === 'zone' && link.to.isCutOff)
     return formatMembers(memberCount, 'sends no heartbeats', 'send no heartbeats');

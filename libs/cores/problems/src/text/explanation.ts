@@ -187,6 +187,13 @@ function formatSymptom(symptom: Symptom): string {
       return symptom.limit.name;
     case 'backlog':
       return symptom.backlog.cause;
+    case 'kept-out':
+      return symptom.members.map(({ nodeId }) => nodeId).join(', ');
+    case 'locked-out':
+      return `by its ${symptom.by}`;
+    case 'turned-away':
+    case 'shed':
+      return symptom.refusals.map(({ reason, streak }) => `${streak} for ${reason}`).join(', ');
     case 'unwatched':
       return symptom.restart.wasOrderly ? 'after a stop' : 'after a crash';
   }

@@ -16,6 +16,9 @@ const formatUnread = (name: string): string => `The records in these partitions 
 
 const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: readonly Symptom[]) => string>> = {
   blind: () => 'Monitoring is impaired, so other failures may go unnoticed.',
+  'kept-out': (name) => `Muster sends ${name} no requests, and lists it in no discovery answer.`,
+  unrouted: (name) => `Requests for ${name} through Muster would fail. None is seen at present.`,
+  'not-joined': () => 'If these agents are yours, their services are neither monitored nor routed to.',
   'no-member': (name) => `${name} has no working member left to take over.`,
   'requests-fail': (name, harm) => `${formatShare(findPresentShare(harm) ?? 0)} of requests to ${name} are failing.`,
   'route-fails': (name, { route }) =>

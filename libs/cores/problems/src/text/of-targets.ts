@@ -205,8 +205,9 @@ export const wordDropped: Wording<'dropped'> = ({ address, crashes }) => {
 export const wordServer: Wording<'dependency' | 'dropped'> = (cause, context) =>
   cause.kind === 'dropped' ? wordDropped(cause, context) : wordDependency(cause, context);
 
-export const wordWrongAddress: Wording<'address'> = ({ service, added, server }, context) => {
+export const wordWrongAddress: Wording<'address'> = ({ service, added, server, nodeIds }, context) => {
   const { name } = service;
+  const areOthersWell = nodeIds.length > 0 && nodeIds.length < service.expected.length;
   const formerNames = listReplacedAddresses(added.address, added).map(formatAddressName);
   const ago = formatSeconds((context.facts.reports?.nowMs ?? 0) - added.now.startedMs);
   const formerly = formerNames.length === 0 ? 'did not call that address' : `called ${formatNames(formerNames)}`;
@@ -214,6 +215,7 @@ export const wordWrongAddress: Wording<'address'> = ({ service, added, server },
   return {
     title: `${name} cannot reach ${formatAddressName(added.address)} since its restart`,
     reason: joinSentences(
+      areOthersWell && `This concerns ${formatNames(nodeIds)}.`,
       `Before that restart, ${ago} ago, it ${formerly}.`,
       differences && `${differences}.`,
       wordServer(server, context).reason,

@@ -20,6 +20,7 @@ import { wordSlowdown } from './of-slowdowns.js';
 import * as steps from './of-steps.js';
 import * as targets from './of-targets.js';
 import { wordWorkOrUnfinished } from './of-unfinished.js';
+import { wordWithheld } from './of-withheld.js';
 import * as work from './of-work.js';
 import { withCalleeRelease, withRelease } from './rollouts.js';
 import type { CauseContext, Wording, Words } from './words.js';
@@ -76,6 +77,7 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   unheld: wordUnheld,
   unread: withRelease(wordUnread),
   job: consumers.wordJob,
+  withheld: wordWithheld,
   bus: muster.wordBus,
   kafka: muster.wordWatchedKafka,
   backlog: muster.wordBacklog,

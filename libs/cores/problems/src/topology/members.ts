@@ -4,9 +4,14 @@ import { addressIn } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import { readLossKind } from '../input/prose.js';
 
-/** True if the member is not expected to serve, because it has left, was replaced, or was taken out by an operator. */
+/**
+ * True if the member is not expected to serve, because it has left, was replaced, or was taken out by an operator.
+ * Neither is a member that has shown no token, which may be a stranger.
+ */
 export const isExcused = (member: Watched): boolean =>
-  roleOf(member) === 'excused' || (member.status === 'DOWN' && readLossKind(member) === 'ordered');
+  roleOf(member) === 'excused' ||
+  member.excluded?.cause === 'token' ||
+  (member.status === 'DOWN' && readLossKind(member) === 'ordered');
 
 /** A damped member takes requests as the last resort, but it keeps failing, so the diagnosis does not count on it. */
 const isSteady = ({ marks }: Watched): boolean => !marks.includes('damped');

@@ -16,6 +16,7 @@ import { judgeCaught } from './of-hidden.js';
 import * as members from './of-members.js';
 import { judgeSlowdown } from './of-slowdowns.js';
 import * as targets from './of-targets.js';
+import { judgeWithheld } from './of-withheld.js';
 import * as work from './of-work.js';
 import { findRelease } from './releases.js';
 import type { CauseVerdict, Judge, JudgingContext } from './verdict.js';
@@ -79,6 +80,7 @@ const JUDGES: { readonly [Kind in KindsFromEvidence<'verdict'>]: Judge<Kind> } =
   run: judgeFailedRun,
   missed: judgeMissedJob,
   kafka: judgeWatchedKafka,
+  withheld: judgeWithheld,
   recovery: judgeRecovery,
 };
 

@@ -20,6 +20,8 @@ import type { Suspect } from './verdict.js';
 
 export const DNS_SUSPECT: Suspect = { kind: 'dependency', name: 'DNS', product: 'DNS' };
 
+export const MUSTER_SUSPECT: Suspect = { kind: 'muster', name: 'Muster' };
+
 export const blameServer = (address: Address): Suspect => ({
   kind: 'dependency',
   name: formatAddressName(address),

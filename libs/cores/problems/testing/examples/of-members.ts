@@ -129,7 +129,39 @@ export const OF_CONSUMERS: readonly Example[] = [
   { kind: 'missed', situation: 'The timer of a scheduled job has died.', play: stopSchedule },
 ];
 
+function renameEnvironment(shop: Shop): void {
+  shop.set(shop.of('billing'), 'LEFT');
+  const excluded = {
+    cause: 'environment',
+    detail: 'it names the environment prod-eu, and billing is in prod',
+    environment: 'prod',
+  };
+  shop.add('billing', 2, { tags: { 'muster-environment': 'prod-eu' }, excluded });
+}
+
+function refuseAgents(shop: Shop): void {
+  const streak = { reason: 'unknown-token', streak: 9, streakMs: 20_000, lastMs: 0, addresses: ['10.0.0.7'] };
+  shop.report(shop.add('coordinator', 1), { turnedAway: [streak] });
+}
+
+function fillGateway(shop: Shop): void {
+  const streak = { service: 'orders', failed: 40, streak: 80, streakMs: 20_000, lastMs: 0 };
+  shop.report(shop.add('gateway', 1), { shed: [{ ...streak, reason: 'inflight-max', limit: 100 }] });
+}
+
 export const OF_MUSTER: readonly Example[] = [
+  inShop('withheld', 'A rollout has renamed an environment that an operator had chosen.', renameEnvironment, 30),
+  inShop('withheld', 'An agent keeps trying an unknown token.', refuseAgents),
+  inShop(
+    'withheld',
+    'A service is restarted with a token that was replaced.',
+    (shop) => {
+      shop.set(shop.of('billing'), 'LEFT');
+      refuseAgents(shop);
+    },
+    30,
+  ),
+  inShop('withheld', 'A limit of the gateway is too low.', fillGateway),
   inShop('bus', "Muster's own Kafka has stopped.", (shop) =>
     see(shop, { bus: { detail: 'connection refused', sinceUnixMs: shop.nowUnixMs, wasUp: true, isKafka: true } }),
   ),

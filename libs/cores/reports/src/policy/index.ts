@@ -312,3 +312,8 @@ export const WORSE = { times: 2, more: 0.25 };
  * - `watchedMs`: a topic is new only if the service had been watched for this long, which shows its regular topics.
  */
 export const AT_ONSET = { beforeMs: 60_000, afterMs: 20_000, watchedMs: 120_000 };
+
+/** What Muster withholds is a problem after this long. That outlasts a start, and the message still goes out within 30 s. */
+export const WITHHELD_MS = 18_000;
+/** Refused agents may belong to a service that lost its last member within this time of the first refusal, as in a rollout. */
+export const JOIN_REFUSED_NEAR_MS = 600_000;

@@ -45,6 +45,8 @@ export interface Received {
   streaks: OwnStreaks | undefined;
   nearLimits: Beat['nearLimits'];
   nearSinceMs: number;
+  shed: Beat['shed'];
+  turnedAway: Beat['turnedAway'];
   /** The warning lists the limits that the process was near, at most `RECENT_MS` before its latest heartbeat. */
   warning: { readonly limits: readonly NearLimit[]; readonly atMs: number } | undefined;
   durations: Durations | undefined;
@@ -96,6 +98,8 @@ export function createReceived(
     streaks: undefined,
     nearLimits: undefined,
     nearSinceMs: nowMs,
+    shed: undefined,
+    turnedAway: undefined,
     warning: undefined,
     durations: undefined,
     operations: undefined,
@@ -148,6 +152,8 @@ export function updateFigures(received: Received, beat: Beat, nowMs: number): vo
   const { results } = beat;
   if (received.nearLimits === undefined) received.nearSinceMs = nowMs;
   received.nearLimits = beat.nearLimits;
+  received.shed = beat.shed;
+  received.turnedAway = beat.turnedAway;
   received.results = results;
   received.seats = updateSeats(received.seats, beat, nowMs);
   if (results !== undefined) {
@@ -245,6 +251,8 @@ export function buildReport(received: Received, nowMs: number): Report {
     hasWork: received.hasWork,
     nearLimits: received.nearLimits ?? NONE,
     nearForMs: nowMs - received.nearSinceMs,
+    shed: received.shed ?? NONE,
+    turnedAway: received.turnedAway ?? NONE,
     blockedAt: received.blockedAt,
     unobserved: received.start.environment?.unobserved,
     isEjected: results?.isEjected === true,

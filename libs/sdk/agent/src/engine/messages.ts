@@ -17,6 +17,7 @@ export interface MainFacts {
   readonly shed?: Beat['shed'];
   readonly results?: Beat['results'];
   readonly environment?: Beat['environment'];
+  readonly turnedAway?: Beat['turnedAway'];
   readonly declaration?: Pick<Beat, 'runtime' | 'observes' | 'uncounted'> | undefined;
   /** A program that is observed by its spans reports its version here, because it joins before its first span. */
   readonly release?: string | undefined;
@@ -132,6 +133,7 @@ export const completed = (beat: Beat, facts: MainFacts): Beat => ({
   ...(facts.results === undefined ? {} : { results: facts.results }),
   ...(facts.environment === undefined ? {} : { environment: facts.environment }),
   ...facts.declaration,
+  ...(facts.turnedAway === undefined ? {} : { turnedAway: facts.turnedAway }),
   ...(facts.nearLimits === undefined ? {} : { nearLimits: facts.nearLimits }),
   ...(facts.hasIgnoredStop === true && { hasIgnoredStop: true }),
   ...(facts.unreached === undefined ? {} : { unreached: facts.unreached }),

@@ -1,6 +1,6 @@
 /** Sends the `leaving` and `left` heartbeats over the bus and the direct lanes at the same time. */
 import { type Timers, withinMs } from '@muster/base';
-import type { Beat } from '@muster/contracts';
+import type { Beat, Logger } from '@muster/contracts';
 import { deferred } from '../runtime/deferred.js';
 import type { EngineHost } from '../engine/engine-host.js';
 
@@ -46,4 +46,9 @@ export class LastBeats {
   private stamped(beat: Beat): Beat {
     return { ...beat, sentMonoMs: this.timers.nowMs(), sentUnixMs: this.timers.nowUnixMs(), mainLagMs: 0 };
   }
+}
+
+export function logDeparture(logger: Logger, incarnation: number, wasAccepted: boolean): void {
+  if (wasAccepted) logger.info({ incarnation }, 'left the cluster');
+  else logger.warn({ incarnation }, 'could not announce its departure: the cluster will report this node as failed');
 }

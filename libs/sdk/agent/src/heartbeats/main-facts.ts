@@ -7,6 +7,8 @@ import {
   isPlainUrl,
   type Logger,
   publicUrl,
+  TURNED_AWAY_MAX,
+  type TurnedAway,
   type Unreached,
   UNREACHED_MAX,
   urlSchema,
@@ -28,6 +30,14 @@ import { declareObservation } from './declaration.js';
 import { EnvironmentSchedule } from './environment-schedule.js';
 import { observerIn, type ProgramFacts } from './program-facts.js';
 
+/** What the application of this agent, a coordinator or gateway, refuses. */
+export interface Refusals {
+  /** Lists the attempts to join that it refuses. */
+  readonly turnedAway: () => readonly TurnedAway[];
+  /** Lists the requests that a gateway fails itself. */
+  readonly shed?: () => readonly Shed[];
+}
+
 export class MainFactsSource {
   readonly checks: Checks;
   readonly operations = new Totals();
@@ -36,8 +46,7 @@ export class MainFactsSource {
   unreached: () => readonly Unreached[] = () => [];
   /** Lists the members whose answers the application of this agent, a gateway, finds failing or slow. */
   faulted: () => readonly Faulted[] = () => [];
-  /** Lists the requests that the application of this agent, a gateway, fails itself. */
-  shed: () => readonly Shed[] = () => [];
+  refusals: Refusals = { turnedAway: () => [] };
   private readonly delay: LoopDelay;
   private readonly environment = new EnvironmentSchedule(() => this.readEnvironment());
   private readonly assignments: AssignmentSchedule;
@@ -86,11 +95,12 @@ export class MainFactsSource {
       nearLimits: this.instrumentation.nearLimits(),
       strain: safely(() => this.instrumentation.strain(observed, eventLoopDelayMs)),
       environment,
+      turnedAway: reportsOf(this.refusals.turnedAway, TURNED_AWAY_MAX),
       declaration: declareObservation(this.options, { results, environment }, program),
       release: program?.release,
       unreached: reportsOf(this.unreached, UNREACHED_MAX),
       faulted: reportsOf(this.faulted, FAULTED_MAX),
-      shed: reportsOf(this.shed, SHED_MAX),
+      shed: this.refusals.shed && reportsOf(this.refusals.shed, SHED_MAX),
     };
   }
 

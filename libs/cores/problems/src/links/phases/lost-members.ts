@@ -1,7 +1,7 @@
 /**
  * Phase 1 explains members that have crashed, fail a health check, or are lost together with their zone.
  *
- * This phase runs first, because an error that names a server is the most direct evidence. All symptoms of the members
+ * This phase runs early, because an error that names a server is direct evidence. All symptoms of the members
  * in a lost zone are also linked to that zone here, before the next phase could link those symptoms to single calls.
  */
 import { explainByChecks, explainByLastWords } from '../by-names.js';
