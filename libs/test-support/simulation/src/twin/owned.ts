@@ -31,7 +31,7 @@ export function checkOwned({ muster: { seconds } }: Comparison): string | null {
   const spell = findSpell(seconds);
   const opened = listOpenings(seconds);
   if (spell === null) {
-    const isHarmless = seconds.every(({ lockedOut }) => lockedOut.length === 0);
+    const isHarmless = !seconds.some(({ hasExcludedMember }) => hasExcludedMember);
     const needless = opened.find(({ problem }) => isHarmless && blamesMuster(problem));
     return needless === undefined ? null : `Muster blames itself without cause: ${needless.problem.title}`;
   }
@@ -46,7 +46,7 @@ export function checkOwned({ muster: { seconds } }: Comparison): string | null {
     : `Muster keeps ${spell.service} out from ${spell.from} s to ${spell.until} s, and sends ${own.length} messages about that`;
 }
 
-const blamesMuster = (problem: ProblemNotification['problem']): boolean => /muster/i.test(problem.key);
+const blamesMuster = (problem: ProblemNotification['problem']): boolean => problem.cause?.kind === 'muster';
 
 function listOpenings(seconds: readonly Second[]): (ProblemNotification & { readonly second: number })[] {
   const leader = new MemoryLeader({ receiver: 'team', closeAfterMs: 30_000, waitMs: WAIT_MS, repeatMs: 0 });

@@ -26,6 +26,8 @@ export interface Second {
   readonly isAway: boolean;
   /** The services that have running members of their own, none of which may take requests. */
   readonly lockedOut: readonly string[];
+  /** A running member that is no copy is excluded. */
+  readonly hasExcludedMember: boolean;
   /** A member has stood still for so long that it is DOWN. */
   readonly hasHungMember: boolean;
 }
@@ -84,7 +86,7 @@ export function playMuster(played: TwinCase): PlayedByMuster {
       seconds.push({
         members,
         isAway,
-        lockedOut: findLockedOut(fleet, members),
+        ...findExclusions(fleet, members),
         hasHungMember: hasHungMember(fleet, members),
       });
     });
@@ -117,13 +119,17 @@ const passingAddresses = (members: readonly MemberStatusView[], service: string)
     .filter(({ member, health }) => member.service === service && health === 'passing')
     .map(({ address }) => `${address?.host}:${address?.port}`);
 
-function findLockedOut({ processes }: Fleet, members: readonly MemberStatusView[]): string[] {
+function findExclusions(
+  { processes }: Fleet,
+  members: readonly MemberStatusView[],
+): Pick<Second, 'lockedOut' | 'hasExcludedMember'> {
   const running = processes.filter(({ isAlive, plan }) => isAlive && plan.isCopy !== true);
   const isExcluded = (nodeId: string): boolean =>
     members.some((member) => member.nodeId === nodeId && member.excluded !== undefined);
-  return [...Map.groupBy(running, ({ plan }) => plan.service)]
+  const lockedOut = [...Map.groupBy(running, ({ plan }) => plan.service)]
     .filter(([, own]) => own.every(({ plan }) => isExcluded(plan.nodeId)))
     .map(([service]) => service);
+  return { lockedOut, hasExcludedMember: running.some(({ plan }) => isExcluded(plan.nodeId)) };
 }
 
 const hasHungMember = ({ processes }: Fleet, members: readonly MemberStatusView[]): boolean =>
