@@ -24,6 +24,8 @@ const DEADLINE_MS = 20_000;
 
 export class FixedRate {
   readonly result: FlowResult = { sent: 0, tookMs: [] };
+  /** All requests, also those that are left out of the result. */
+  count = 0;
   private readonly idle: Socket[] = [];
   /** The connections with a request, and what ends that request. */
   private readonly busy = new Map<Socket, (isGood: boolean) => void>();
@@ -37,9 +39,9 @@ export class FixedRate {
   async send(seconds: number): Promise<void> {
     const { perSecond, burst = 0, fromSecond = 0 } = this.flow;
     const startedMs = performance.now();
-    for (let [count, second] = [0, 0]; second < seconds; second = (performance.now() - startedMs) / 1000) {
+    for (let second = 0; second < seconds; second = (performance.now() - startedMs) / 1000) {
       const due = second * perSecond + (second >= seconds / 3 ? burst : 0);
-      for (; count < due; count++) this.ask(second >= fromSecond);
+      for (; this.count < due; this.count++) this.ask(second >= fromSecond);
       await sleep(1);
     }
   }

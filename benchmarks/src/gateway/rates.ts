@@ -6,7 +6,7 @@ import { Agent } from '@muster/agent';
 import { scratchFolder, TestCluster, until } from '@muster/test-cluster';
 import { freePort, TestProcess } from '@muster/testing';
 import { machineConditions } from '../conditions.js';
-import { memoryOf } from '../processes.js';
+import { cpuSecondsOf, memoryOf, processTree } from '../processes.js';
 import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { FixedRate, type Flow } from './fixed-rate.js';
@@ -106,9 +106,12 @@ async function startSides(nginxVersion: string, closing: (() => unknown)[]): Pro
 async function play({ name, measured, beside, seconds = SECONDS }: Case, side: Side): Promise<BenchResult[]> {
   const port = Number(new URL(side.url).port);
   const [counted, other] = [new FixedRate(port, measured), beside && new FixedRate(port, beside)];
+  const pids = processTree(side.pid);
+  const cpuBefore = cpuSecondsOf(pids);
   await Promise.all([counted.send(seconds), other?.send(seconds)]);
   const { rssBytes } = memoryOf(side.pid);
   await counted.answered();
+  const cpuMs = 1000 * (cpuSecondsOf(pids) - cpuBefore);
   counted.close();
   other?.close();
   // A worker answers this only when the backlog is gone.
@@ -118,6 +121,7 @@ async function play({ name, measured, beside, seconds = SECONDS }: Case, side: S
   return [
     { ...of, metric: 'failed', unit: 'count', value: sent - tookMs.length },
     ...(tookMs.length > 0 ? [{ ...of, metric: 'time of a good answer', unit: 'ms', ...spread(tookMs) }] : []),
+    { ...of, metric: 'CPU of a request', unit: 'ms', value: cpuMs / (counted.count + (other?.count ?? 0)) },
     ...(side.name === 'our gateway' ? [{ ...of, n: 1, metric: 'memory', unit: 'MiB', value: rssBytes / 2 ** 20 }] : []),
   ];
 }
