@@ -1,6 +1,6 @@
 /** Connects the gateway to members and coordinators. TLS connections use the current certificates. */
 import type { Socket } from 'node:net';
-import { type ClientTls, type ConnectLimit, limitConnect, sharedLookup, type TlsConnectOptions } from '@muster/net';
+import { type ClientTls, type ConnectLimit, limitConnect, memberLookup, type TlsConnectOptions } from '@muster/net';
 import { buildConnector } from 'undici';
 
 /** The `connect` option of undici's pools and agents. */
@@ -10,7 +10,7 @@ export type Connector = (
   mayWait?: ConnectLimit['mayWait'],
 ) => void;
 
-export function connectorFor(tls: ClientTls, timeoutMs: number, lookup = sharedLookup): Connector {
+export function connectorFor(tls: ClientTls, timeoutMs: number, lookup = memberLookup): Connector {
   let latest: TlsConnectOptions | null = null;
   let connect: buildConnector.connector | null = null;
   return (options, callback, mayWait) => {

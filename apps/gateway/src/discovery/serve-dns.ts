@@ -1,11 +1,10 @@
 /** A name server for the members, on UDP and TCP. It answers for its own domain and forwards nothing. */
-import { lookup } from 'node:dns/promises';
 import { pipeline } from 'node:stream/promises';
 import { dnsReply, type DnsZone, instancesNamed, nameWithin } from '@muster/discovery';
+import { memberResolver } from '@muster/net';
 import type { ServiceHost } from '@muster/service-host';
 import type { Catalogue } from './catalogue.js';
 import { answerMessage, type Resolve, type Transport } from './dns-messages.js';
-import { HostAddresses } from './host-addresses.js';
 import { type Listening, listenTcp } from './listen-tcp.js';
 import { listenUdp } from './listen-udp.js';
 
@@ -36,19 +35,18 @@ export async function serveDns(listening: Listening, parts: DnsParts): Promise<v
 }
 
 function resolverOf({ catalogue, zone, logger }: DnsParts): Resolve {
-  const hosts = new HostAddresses(
-    async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
-    (host) => logger.warn({ host }, 'the host name of a member does not resolve here: DNS answers may lack the member'),
-  );
+  const ipsOf = (host: string): Promise<readonly string[]> =>
+    memberResolver.recent(host, () =>
+      logger.warn({ host }, 'the host name of a member does not resolve here: DNS answers may lack the member'),
+    );
   return async ({ name, type }) => {
     const relative = nameWithin(name, zone.domain);
     if (relative === null) return { rcode: 'REFUSED' };
     const instances = catalogue.known();
     if (instances === null) return { rcode: 'SERVFAIL' };
-    const nowMs = performance.now();
     const located = instancesNamed(relative, instances)?.map(async (one) => ({
       ...one,
-      ips: await hosts.of(one.address.host, nowMs),
+      ips: await ipsOf(one.address.host),
     }));
     return dnsReply(
       { name, type, draw: Math.random() },

@@ -6,7 +6,7 @@
  */
 import { connect, type Socket } from 'node:net';
 import type { MemberStatusView, Unreached } from '@muster/contracts';
-import { sharedLookup } from '@muster/net';
+import { limitConnect, memberLookup } from '@muster/net';
 import { type OnReachability, type Reachability, wayOfError } from '../proxy/reachability.js';
 
 /** Maximum number of tracked members. */
@@ -113,11 +113,10 @@ function connection(httpUrl: string, timeLimitMs: number): Promise<Reachability 
   const socket: Socket = connect({
     host,
     port: Number(port) || (protocol === 'https:' ? 443 : 80),
-    lookup: sharedLookup,
+    lookup: memberLookup,
   });
-  const limit = setTimeout(() => end('timeout'), timeLimitMs);
+  limitConnect(socket, { host, timeoutMs: timeLimitMs });
   const end = (way: Reachability | null): void => {
-    clearTimeout(limit);
     socket.destroy();
     resolve(way);
   };

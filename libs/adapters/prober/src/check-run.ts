@@ -9,7 +9,7 @@ export type CheckTarget = Pick<Check, 'timeoutMs'> &
 export interface Run {
   readonly url: URL;
   readonly target: CheckTarget;
-  readonly lookup: LookupFunction | undefined;
+  readonly lookup: LookupFunction;
   /** To be called with the connection, which is closed at the end of the run. */
   readonly use: (socket: Socket) => void;
   readonly end: (outcome: CheckOutcome) => void;

@@ -7,7 +7,7 @@
  */
 import { BlockList, isIP, type LookupFunction } from 'node:net';
 import type { ProbeTarget } from '@muster/contracts';
-import { asLookupOption, findInBackground } from '@muster/net';
+import { asLookupOption, memberResolver } from '@muster/net';
 
 const NEVER = blockList(
   [
@@ -46,11 +46,11 @@ export class Reach {
   lookupFor(url: string | null): LookupFunction {
     // A member with our host name is on our machine, whatever that name resolves to.
     const isOwn = this.ownHosts.has(hostOf(url));
-    return asLookupOption(async (hostname, hints) => {
-      const addresses = await findInBackground(hostname, hints);
-      const allowed = addresses.filter(({ address }) => this.allowsAddress(address, isOwn));
+    return asLookupOption(async (hostname) => {
+      const addresses = await memberResolver.find(hostname);
+      const allowed = addresses.filter((address) => this.allowsAddress(address, isOwn));
       if (allowed.length > 0) return allowed;
-      const error = new Error(`'${hostname}' resolves to ${addresses[0]?.address}, which must not be probed`);
+      const error = new Error(`'${hostname}' resolves to ${addresses[0]}, which must not be probed`);
       throw Object.assign(error, { code: 'EACCES' });
     });
   }

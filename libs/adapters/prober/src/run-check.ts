@@ -2,9 +2,9 @@
  * Runs one check of a program that knows nothing of Muster: by HTTP, TCP or gRPC health. Each run has a connection of
  * its own, follows no redirect, and reports no body.
  */
-import { connect, type Socket } from 'node:net';
+import { connect, type LookupFunction, type Socket } from 'node:net';
 import type { CheckOutcome } from '@muster/contracts';
-import { connectionFault, requestOf } from '@muster/net';
+import { connectionFault, memberLookup, requestOf } from '@muster/net';
 import type { CheckTarget, Run } from './check-run.js';
 import { isRefusal } from './probe-finding.js';
 import type { Reach } from './reach.js';
@@ -34,7 +34,16 @@ export function runCheck(target: CheckTarget, reach?: Reach): Promise<CheckOutco
           : { result: 'silent', detail: `no connection to ${url.host} within ${target.timeoutMs} ms` },
       );
     // An answer that arrived while our own loop was busy is read first.
-    const limit = setTimeout(() => setImmediate(giveUp), target.timeoutMs);
+    const startLimit = (): NodeJS.Timeout => setTimeout(() => setImmediate(giveUp), target.timeoutMs);
+    let limit = startLimit();
+    // The lookup has a time limit of its own, and takes none of the member's time.
+    const lookup: LookupFunction = (host, options, done) => {
+      clearTimeout(limit);
+      (reach?.lookupFor(url.href) ?? memberLookup)(host, options, (...found) => {
+        if (!isOver) limit = startLimit();
+        done(...found);
+      });
+    };
     const use = (socket: Socket): void => {
       connection = socket.once('connect', () => (isConnected = true));
       if (isOver) socket.destroy();
@@ -43,7 +52,7 @@ export function runCheck(target: CheckTarget, reach?: Reach): Promise<CheckOutco
       if (isRefusal(error)) return end({ result: 'refused', detail: `${url.host} refuses the connection` });
       end({ result: isConnected ? 'failing' : 'silent', detail: connectionFault(error) });
     };
-    begin({ url, target, lookup: reach?.lookupFor(url.href), use, end, fail }).catch(fail);
+    begin({ url, target, lookup, use, end, fail }).catch(fail);
   });
 }
 

@@ -1,5 +1,5 @@
 /** Resolves `cluster.coordinators`: a `dns+` URL expands to all current addresses of its name. */
-import { lookup } from 'node:dns/promises';
+import { memberResolver } from './names/member-lookups.js';
 
 export type Lookup = (host: string) => Promise<readonly string[]>;
 
@@ -23,6 +23,5 @@ async function expanded(url: string, resolve: Lookup): Promise<string[]> {
 }
 
 async function addressesOf(host: string): Promise<string[]> {
-  const found = await lookup(host, { all: true });
-  return found.map(({ address }) => address).toSorted();
+  return (await memberResolver.find(host)).toSorted();
 }

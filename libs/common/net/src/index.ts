@@ -5,7 +5,6 @@ export { coordinatorAddresses, coordinatorSource, type Lookup } from './coordina
 export { egressFetch } from './egress-fetch.js';
 export { exchange, type ExchangeOptions, type HttpAnswer } from './exchange.js';
 export { LineSplitter } from './line-splitter.js';
-export { asLookupOption, findInBackground, sharedLookup } from './member-lookups.js';
 export {
   bindHostFor,
   hostTowards,
@@ -15,6 +14,8 @@ export {
   plainHost,
   withScheme,
 } from './own-address.js';
+export { asLookupOption, memberLookup, memberResolver } from './names/member-lookups.js';
+export { bindHostFor, hostTowards, isHost, isLoopback, plainHost, withScheme } from './own-address.js';
 export { isOwn, markOwn, publishedCall, SERVICE_CALLS, type ServiceCall } from './own-calls.js';
 export { readPem, secureContextOf } from './pem.js';
 export { type EgressProxy, ProxyError, proxyOf } from './proxy-of.js';

@@ -1,7 +1,7 @@
 /** Finds seeds: by host name, or in a folder where the members of one machine write their addresses. */
-import { lookup } from 'node:dns/promises';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
+import { memberResolver } from '@muster/net';
 import { join } from 'node:path';
 import type { Address } from '@muster/gossip';
 import { plainIp, formatAddress } from '../wire/ip.js';
@@ -20,21 +20,17 @@ export function readAddress(text: string): Address | null {
 
 export const withoutBrackets = (host: string): string => host.replaceAll(/^\[|\]$/g, '');
 
-/** One name at a time: a slow resolver must not occupy the threads that the service's own look-ups need. */
+/** The addresses of these names that are of the IP version `family`. */
 export async function resolveAll(
   names: readonly Address[],
   family: number,
   onFault: (name: string, error: unknown) => void,
 ): Promise<Address[]> {
-  const found: Address[] = [];
-  for (const { host, port } of names) {
-    try {
-      for (const { address } of await lookup(host, { all: true, family })) found.push({ host: plainIp(address), port });
-    } catch (error) {
-      onFault(host, error);
-    }
-  }
-  return found;
+  const found = names.map(async ({ host, port }) => {
+    const addresses = await memberResolver.find(host).catch((error: unknown) => (onFault(host, error), []));
+    return addresses.filter((ip) => isIP(ip) === family).map((ip) => ({ host: plainIp(ip), port }));
+  });
+  return (await Promise.all(found)).flat();
 }
 
 export class AddressFolder {

@@ -2,13 +2,11 @@
  * Keeps the direct lane to one coordinator. A lane is an open connection on which each heartbeat is answered. The lane
  * closes its connection when answers stop, and reconnects with back-off, independently of other lanes.
  */
-import type { LookupFunction } from 'node:net';
 import type { Timer, Timers } from '@muster/base';
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
-import type { TlsConnectOptions } from '@muster/net';
+import { memberLookup, type TlsConnectOptions } from '@muster/net';
 import { LaneBackOff } from './lane-back-off.js';
 import { type ConnectionOptions, LaneConnection } from './lane-connection.js';
-import { lookupWithFallback } from './lookup-with-fallback.js';
 
 export interface DirectLaneOptions {
   /** This is the coordinator's base URL, which ends with a slash. */
@@ -74,11 +72,8 @@ export class DirectLane {
   private isResting = true;
   private isRefusalReported = false;
   private latestFault = 'it was not opened yet';
-  private readonly lookup: LookupFunction;
 
-  constructor(private readonly options: DirectLaneOptions) {
-    this.lookup = lookupWithFallback(options.timers);
-  }
+  constructor(private readonly options: DirectLaneOptions) {}
 
   get isOpen(): boolean {
     return this.openedMs !== null;
@@ -175,7 +170,7 @@ export class DirectLane {
       hello: hello(),
       token: token?.(),
       tls: tls?.(),
-      lookup: this.lookup,
+      lookup: memberLookup,
       onMessage: (message) => this.take(message),
       onUnread: () => listener.unread(),
       onRefused: (reason) => this.refused(reason),

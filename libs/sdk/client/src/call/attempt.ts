@@ -6,9 +6,9 @@
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { pipeline } from 'node:stream';
-import { connectionFault, requestOf } from '@muster/net';
+import { connectionFault, limitConnect, ownShortageOf, requestOf } from '@muster/net';
 import type { RetryPolicy } from '@muster/routing';
-import type { Connections } from '../http/connections.js';
+import { type Connections, isBusy } from '../http/connections.js';
 import type { Body } from './body.js';
 import type { AttemptResult, Carrier, Doubt, Running } from './carrier.js';
 import { cutOff } from './refusals.js';
@@ -61,6 +61,8 @@ export interface HttpAnswer {
 
 /** After this time another instance is tried. Milliseconds. */
 const CONNECT_MS_MAX = 2000;
+/** The same for an instance that is busy with many of our connections. Milliseconds. */
+const BUSY_MS_MAX = 15_000;
 /** Longer responses are streamed. Bytes. */
 const WHOLE_BYTES_MAX = 65_536;
 const HEADER_BYTES_MAX = 65_536;
@@ -70,13 +72,13 @@ const PAUSE_MS_MAX = 300_000;
 export class Attempt implements Running<HttpAnswer> {
   readonly result: Promise<AttemptResult<HttpAnswer>>;
   wasSent = false;
+  sentAtMs: number | undefined;
   streamEnd: Promise<void> | null = null;
   /** The answer, if it was handed over as a stream. */
   private stream: IncomingMessage | null = null;
   private readonly request: ClientRequest;
   private settle: (result: AttemptResult<HttpAnswer>) => void = () => {};
   private isSettled = false;
-  private connectLimit: NodeJS.Timeout | undefined;
 
   constructor(private readonly options: AttemptOptions) {
     const { outgoing, url, connections } = options;
@@ -98,7 +100,7 @@ export class Attempt implements Running<HttpAnswer> {
       maxHeaderSize: HEADER_BYTES_MAX,
     });
     this.request
-      .on('socket', (socket) => this.connecting(socket))
+      .on('socket', (socket) => this.connecting(socket, host, () => isBusy(agent, host, port)))
       .on('response', (answer) => this.answering(answer))
       .on('error', (error) => this.failed(error));
     if (body === null) this.request.end();
@@ -122,20 +124,18 @@ export class Attempt implements Running<HttpAnswer> {
     this.request.destroy();
   }
 
-  private connecting(socket: Socket & { readonly secureConnecting?: boolean }): void {
+  private connecting(socket: Socket & { readonly secureConnecting?: boolean }, host: string, isMemberBusy: () => boolean): void {
     const isOpen = !socket.connecting && socket.secureConnecting !== true;
     if (this.request.reusedSocket || isOpen) return this.connected();
-    this.connectLimit = setTimeout(
-      () => this.request.destroy(new Error(`no connection within ${CONNECT_MS_MAX} ms`)),
-      CONNECT_MS_MAX,
-    );
+    const mayWait = (beganMs: number): boolean => performance.now() - beganMs < BUSY_MS_MAX && isMemberBusy();
+    limitConnect(socket, { host, timeoutMs: CONNECT_MS_MAX, mayWait });
     socket.once(socket.secureConnecting === undefined ? 'connect' : 'secureConnect', () => this.connected());
   }
 
   private connected(): void {
-    clearTimeout(this.connectLimit);
     if (this.isSettled) return;
     this.wasSent = true;
+    this.sentAtMs = performance.now();
     const { body } = this.options.outgoing;
     if (body?.bytes !== null || body === null) return;
     const given = body.open();
@@ -162,13 +162,15 @@ export class Attempt implements Running<HttpAnswer> {
 
   private failed(error: Error): void {
     const fault = connectionFault(error);
-    this.finish({ kind: 'failed', wasSent: this.wasSent, fault });
+    // What this process lacks, such as open files, is no fault of the instance.
+    const isOwn = !this.wasSent && ownShortageOf(error) !== null;
+    const { wasSent } = this;
+    this.finish(isOwn ? { kind: 'called-off', wasSent, isFault: false, fault } : { kind: 'failed', wasSent, fault });
   }
 
   private finish(result: AttemptResult<HttpAnswer>): void {
     if (this.isSettled) return;
     this.isSettled = true;
-    clearTimeout(this.connectLimit);
     this.settle(result);
   }
 }

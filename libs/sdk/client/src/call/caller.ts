@@ -221,13 +221,14 @@ export class Caller {
     const startedMs = performance.now();
     let status = 200;
     let isUnanswered = true;
+    let attempt: Running<T> | null = null;
     const onHead = (given = 200): void => {
       status = given;
       isUnanswered = false;
       const nowMs = performance.now();
-      router.responded({ nodeId, incarnation, nowMs, latencyMs: nowMs - startedMs, status });
+      router.responded({ nodeId, incarnation, nowMs, latencyMs: nowMs - (attempt?.sentAtMs ?? startedMs), status });
     };
-    const attempt = carrier.begin(instance, onHead);
+    attempt = carrier.begin(instance, onHead);
     router.started(nodeId, startedMs);
     limits.hold(attempt);
     const release = this.watch(plan, attempt);

@@ -26,6 +26,8 @@ export interface Running<T> {
   readonly streamEnd: Promise<void> | null;
   /** The request had begun to go out: the instance may act on it. */
   readonly wasSent: boolean;
+  /** When it did, by `performance.now()`. Absent: not yet, or the transport does not tell. */
+  readonly sentAtMs?: number | undefined;
   /** Does nothing once there is a result. */
   callOff(doubt: Doubt): void;
   readonly progress: Transfer['progress'];

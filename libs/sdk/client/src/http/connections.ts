@@ -1,6 +1,6 @@
 /** Keep-alive connections to instances. TLS is loaded on demand. */
 import { Agent, type AgentOptions } from 'node:http';
-import { type ClientTls, secureHttp, sharedLookup, type TlsConnectOptions } from '@muster/net';
+import { BUSY_CONNECTIONS, type ClientTls, secureHttp, memberLookup, type TlsConnectOptions } from '@muster/net';
 
 /** Below gunicorn's idle time of 2 s: requests can be lost if the server closes first. Milliseconds. */
 const KEEP_ALIVE_MS = 1000;
@@ -12,7 +12,7 @@ const OPTIONS: AgentOptions = {
   keepAlive: true,
   timeout: KEEP_ALIVE_MS,
   maxFreeSockets: IDLE_PER_INSTANCE,
-  lookup: sharedLookup,
+  lookup: memberLookup,
 };
 
 export class Connections {
@@ -41,6 +41,12 @@ export class Connections {
     closeIdle(this.plain);
     if (this.secure !== null) closeIdle(this.secure.agent);
   }
+}
+
+/** Whether so many requests are at this instance that a late connection is explained by its full accept queue. */
+export function isBusy(agent: Agent, host: string, port: string): boolean {
+  const [, sockets = []] = Object.entries(agent.sockets).find(([name]) => name.startsWith(`${host}:${port === '' ? '' : `${port}:`}`)) ?? [];
+  return sockets.filter(({ connecting }) => !connecting).length >= BUSY_CONNECTIONS;
 }
 
 function closeIdle(agent: Agent): void {
