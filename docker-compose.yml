@@ -201,6 +201,8 @@ services:
     command: [apps/gateway/dist/main.js]
     # It takes as many open requests as this memory holds: about 8,000.
     mem_limit: 512m
+    # Its requests may finish within `gateway.headersTimeoutMs`.
+    stop_grace_period: 70s
     environment:
       <<: *environment
       MUSTER_HTTP_PORT: 8080

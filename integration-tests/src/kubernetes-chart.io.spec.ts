@@ -481,3 +481,13 @@ describe('a coordinator that is deleted', () => {
     expect(spec?.containers[0]?.livenessProbe?.terminationGracePeriodSeconds).toBe(30);
   });
 });
+
+test.each([
+  [{}, 75],
+  [{ config: { gateway: { headersTimeoutMs: 10_500 } } }, 26],
+  [{ gateway: { routes: [{ prefix: '/exports', service: 'exports', headersTimeoutMs: 1_800_000 }] } }, 1815],
+  [{ extraEnv: [{ name: 'MUSTER_GATEWAY_HEADERS_TIMEOUT_MS', value: '120000' }] }, 135],
+])('with %j, a gateway has %i s to let its requests finish', (values, seconds) => {
+  const { spec } = templates(render({ trial: { enabled: true }, ...values }))['muster-gateway'] ?? {};
+  expect(spec?.terminationGracePeriodSeconds).toBe(seconds);
+});

@@ -32,6 +32,7 @@ spec:
         runAsUser: 1000
         fsGroup: 1000
         seccompProfile: { type: RuntimeDefault }
+      terminationGracePeriodSeconds: 75
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
@@ -90,10 +91,12 @@ spec:
             httpGet: { path: /health/live, port: http }
             periodSeconds: 2
             failureThreshold: 90
+            terminationGracePeriodSeconds: 30
           livenessProbe:
             httpGet: { path: /health/live, port: http }
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 30
           readinessProbe:
             httpGet: { path: /api/cluster/health, port: http }
             periodSeconds: 3

@@ -18,6 +18,8 @@ spec:
   {{- include "muster.podBasics" (list $root 0) | nindent 2 }}
   {{- if and (eq $component "coordinator") $own.waitForMajoritySeconds }}
   terminationGracePeriodSeconds: {{ add 30 $own.waitForMajoritySeconds }}
+  {{- else if eq $component "gateway" }}
+  terminationGracePeriodSeconds: {{ include "muster.gatewayGraceSeconds" $root }}
   {{- end }}
   {{- if and (eq $component "coordinator") (include "muster.podNamespaces" $root) }}
   serviceAccountName: {{ $root.Release.Name }}-coordinator
@@ -60,6 +62,20 @@ spec:
 {{- list (include "muster.config" $root) $values.kafka.brokers $values.coordinator.replicas (get $own (last .)) | toJson | sha256sum }}
 {{- end }}
 
+{{/* The longest time that a request may take, plus the pause before the stop and the gateway's last steps. Takes the root context. */}}
+{{- define "muster.gatewayGraceSeconds" -}}
+{{- $ms := dig "gateway" "headersTimeoutMs" 60000 (.Values.config | default dict) }}
+{{- range concat .Values.extraEnv (.Values.gateway.extraEnv | default list) }}
+{{- if eq .name "MUSTER_GATEWAY_HEADERS_TIMEOUT_MS" }}
+{{- $ms = max $ms (.value | default 0) }}
+{{- end }}
+{{- end }}
+{{- range .Values.gateway.routes }}
+{{- $ms = max $ms (.headersTimeoutMs | default 0) }}
+{{- end }}
+{{- add 15 (div (add $ms 999) 1000) }}
+{{- end }}
+
 {{- define "muster.container" -}}
 {{- $root := first . }}
 {{- $values := $root.Values }}
@@ -91,14 +107,14 @@ spec:
     httpGet: { path: /health/live, port: http }
     periodSeconds: 2
     failureThreshold: 90
-    {{- if $waits }}
+    {{- if or $waits (eq $component "gateway") }}
     terminationGracePeriodSeconds: 30
     {{- end }}
   livenessProbe:
     httpGet: { path: /health/live, port: http }
     timeoutSeconds: 5
     failureThreshold: 6
-    {{- if $waits }}
+    {{- if or $waits (eq $component "gateway") }}
     terminationGracePeriodSeconds: 30
     {{- end }}
   readinessProbe:

@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { closeSync, fstatSync } from 'node:fs';
 import { lastLines, openLog } from './log-file.js';
 import { startTokenOf } from './process-identity.js';
+import { FINISHING_MS_MAX, isFinishingRequests } from './finishing.js';
 import type { ProcessSpec } from './process-spec.js';
 import { untilReady } from './readiness.js';
 import type { ProcessRow } from './state-file.js';
@@ -95,13 +96,17 @@ export class Child {
     await this.ended;
   }
 
-  /** SIGTERM, then SIGKILL after `graceMs`; resolves with false when it had to be killed. */
+  /** SIGTERM, then SIGKILL after `graceMs`; resolves with false when it had to be killed. A gateway may finish its requests first. */
   async stop(graceMs: number, atOnce: AbortSignal): Promise<boolean> {
     if (this.process === null || this.ended === null) return true;
     this.isStopping = true;
     this.process.kill('SIGTERM');
     const timeout = new AbortController();
-    const timer = setTimeout(() => timeout.abort(), graceMs);
+    const judge = async (): Promise<void> => {
+      if (await isFinishingRequests(this.spec)) timer = setTimeout(() => timeout.abort(), FINISHING_MS_MAX).unref();
+      else timeout.abort();
+    };
+    let timer = setTimeout(() => void judge(), graceMs);
     const late = AbortSignal.any([timeout.signal, atOnce]);
     const timedOut = late.aborted ? Promise.resolve(null) : once(late, 'abort').then(() => null);
     const exit = await Promise.race([this.ended, timedOut]);

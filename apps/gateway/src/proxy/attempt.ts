@@ -22,6 +22,7 @@ import type { Connection, Lease } from './member-pool.js';
 import type { RequestContext } from './request-context.js';
 import { hasBody, RequestBody } from './request-body.js';
 import { noteForwarded } from './spent-buffers.js';
+import { answerKindOf } from './stop-deadline.js';
 import { endSpan, startSpan, tracedHeaders } from './trace-attempt.js';
 import { KEEP_ALIVE_MS } from './tunnels.js';
 
@@ -38,6 +39,8 @@ export interface Attempt extends Transfer {
 const SHORT_BODY_BYTES = 8192;
 const EVENT_STREAM = /^text\/event-stream/i;
 const TIMEOUT_CODES = new Set(['UND_ERR_HEADERS_TIMEOUT', CONNECT_TIMEOUT]);
+/** One error serves all, because callers leave by the thousand when a service hangs, and a stack trace is costly. */
+const CLIENT_GONE = new Error('the client went away');
 
 export function attempt(input: AttemptInput): Attempt {
   return new StreamingHandler(input, startSpan(input));
@@ -173,7 +176,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.controller = controller;
     this.sentAtMs = performance.now();
-    if (this.isClientGone) controller.abort(new Error('the client went away'));
+    if (this.isClientGone) controller.abort(CLIENT_GONE);
     else if (this.isSettled) controller.abort(new Error('called off before it was sent'));
   }
 
@@ -186,7 +189,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     // The stream has no other listener now, and an unhandled error would end the process.
     stream.on('error', () => stream.destroy());
     this.input.onHead(101, this.sentAtMs);
-    this.input.context.onAnswer();
+    this.input.context.onAnswer('endless');
     if (this.isSettled || this.isClientGone) stream.destroy();
     this.finish(
       this.isClientGone ? { kind: 'client-gone' } : { kind: 'upgraded', rawHeaders: rawHeadersOf(controller), stream },
@@ -215,7 +218,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
       return controller.abort(new Error('too many streams'));
     }
     this.statusCode = statusCode;
-    context.onAnswer();
+    context.onAnswer(answerKindOf(context.request.method, headers));
     const raw = rawHeadersOf(controller);
     const setsCookie = headers['set-cookie'] !== undefined;
     const forwarded = responseHeaders(setsCookie ? withoutOwnCookies(raw, context.sessionCookie) : raw, member);
@@ -301,7 +304,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     this.isClientGone = true;
     // A request that still waits for a connection cannot be aborted yet, but frees its place.
     if (this.controller === null) this.finish({ kind: 'client-gone' });
-    else this.controller.abort(new Error('the client went away'));
+    else this.controller.abort(CLIENT_GONE);
   };
 
   private readonly onDrain = (): void => {

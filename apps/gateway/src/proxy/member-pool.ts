@@ -93,4 +93,7 @@ export class MemberPool {
   }
 }
 
-const discard = (connection: Connection): void => void connection.destroy().catch(() => undefined);
+/** One error serves all, because its stack trace would cost more than closing the connection. */
+const DISCARDED = new Error('the connection is no longer needed');
+
+const discard = (connection: Connection): void => void connection.destroy(DISCARDED).catch(() => undefined);

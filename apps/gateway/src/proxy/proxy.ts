@@ -11,6 +11,7 @@ import {
   type AnonymousCheck,
   AppError,
   errorResponse,
+  letFinish,
   liftRequestTimeout,
   whileAllowed,
   whyForeign,
@@ -38,6 +39,7 @@ import { hasBody } from './request-body.js';
 import { type RoutesView, routesView } from './routes-view.js';
 import { Sender, type SenderLimits, type SenderOptions, type Sent } from './sender.js';
 import { ShedTally } from './shed-tally.js';
+import { type AnswerKind, stopDeadlineOf } from './stop-deadline.js';
 import { type TunnelLimits, Tunnels } from './tunnels.js';
 import { UnservedTally } from './unserved-tally.js';
 
@@ -257,6 +259,9 @@ export class Proxy {
     const { route, path, request, response, caller, upgrade, ticket, startedMs } = admitted;
     const { service } = route;
     let [isStream, wasGivenUp] = [false, false];
+    let answer: AnswerKind | null = null;
+    const limitMs = route.headersTimeoutMs ?? this.options.limits.headersTimeoutMs;
+    letFinish(response, (stopMs) => stopDeadlineOf({ startedMs, limitMs, answer }, stopMs));
     this.inflightCount += 1;
     try {
       const context: RequestContext = {
@@ -283,7 +288,10 @@ export class Proxy {
           isStream = true;
           return null;
         },
-        onAnswer: () => ticket.answered(performance.now()),
+        onAnswer: (kind) => {
+          answer = kind;
+          ticket.answered(performance.now());
+        },
       };
       // Any answer may turn out to be a stream. `Tunnels` checks upgraded connections.
       if (context.isStillAllowed !== null && upgrade === null) whileAllowed(response, context.isStillAllowed);

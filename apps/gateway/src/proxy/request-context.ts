@@ -4,6 +4,7 @@ import type { Caller } from '../access/caller.js';
 import type { Route } from '../routes/route.js';
 import type { Shortage } from './gate.js';
 import type { BodyUse } from './request-body.js';
+import type { AnswerKind } from './stop-deadline.js';
 
 export interface RequestContext {
   readonly route: Route;
@@ -27,7 +28,7 @@ export interface RequestContext {
   /** Counts the request as a stream from now on. Returns null, or what the gateway lacks for another stream. */
   readonly becomeStream: () => Shortage | null;
   /** Called when the answer that the client gets begins. */
-  readonly onAnswer: () => void;
+  readonly onAnswer: (kind: AnswerKind) => void;
   /** Number of members tried so far. */
   triedCount: number;
 }

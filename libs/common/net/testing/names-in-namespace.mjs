@@ -26,7 +26,8 @@ const server = createSocket('udp4').on('message', (query, from) => {
   if (name.startsWith('dead')) return void unanswered.add(labels[0].toLowerCase());
   const address = ZONE[name];
   const code = name.startsWith('broken.prod') ? SERVFAIL : address ? 0 : NXDOMAIN;
-  const record = address && query.readUInt16BE(at + 1) === A ? [0xc0, 12, 0, A, 0, 1, 0, 0, 0, 5, 0, 4, ...address] : [];
+  const record =
+    address && query.readUInt16BE(at + 1) === A ? [0xc0, 12, 0, A, 0, 1, 0, 0, 0, 5, 0, 4, ...address] : [];
   const head = [query[0], query[1], 0x81, 0x80 + code, 0, 1, 0, Math.sign(record.length), 0, 0, 0, 0];
   server.send(Buffer.from([...head, ...query.subarray(12, at + 5), ...record]), from.port, from.address);
 });

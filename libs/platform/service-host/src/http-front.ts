@@ -23,6 +23,7 @@ import { toOriginForm } from './request-target.js';
 import { answerSelf, json, type SelfIdentity } from './self-answers.js';
 import { type HostedConfig, isLoopback } from './service-host.js';
 import type { ReadShedder } from './shedding/read-shedder.js';
+import { deadlineOf } from './stop-deadlines.js';
 import { type Relayed, relayRequest, relayUpgrade, socketOf, type ToMain } from './threads/relay.js';
 import { type ClientCerts, whyUncertified } from './tls/callers.js';
 import { httpsServer } from './tls/https-server.js';
@@ -80,8 +81,8 @@ const KEEP_ALIVE_MS = 72_000;
 /** The deadline for the head of a request, also on a connection that never sends a byte. Milliseconds. */
 const HEAD_MS_MAX = 60_000;
 /**
- * How long in-flight requests may continue after shutdown begins. Milliseconds. The rest of the shutdown time is for
- * later steps, such as closing the bus.
+ * How long in-flight requests may continue after shutdown begins, unless `letFinish` gives them longer. Milliseconds.
+ * The rest of the shutdown time is for later steps, such as closing the bus.
  */
 const DRAIN_MS = 8_000;
 /** The minimum time for in-flight requests, however long the application took to leave. Milliseconds. */
@@ -106,6 +107,8 @@ export class HttpFront {
   /** Monotonic time at which shutdown began; null before. */
   private drainsSinceMs: number | null = null;
   private isClosing = false;
+  /** True while `close` waits for requests. */
+  awaitsRequests = false;
   /** Each connection with its pending response, or null. Node's idle tracking misses never-used connections. */
   private readonly connections = new Map<Duplex, ServerResponse | null>();
   /** The raw sockets of the HTTPS server. `closeAllConnections` misses those still in the handshake. */
@@ -240,6 +243,8 @@ export class HttpFront {
   /** Adds `Connection: close` to all further responses, so that clients reconnect, ideally to another node. */
   drain(): void {
     this.drainsSinceMs ??= performance.now();
+    for (const response of this.connections.values())
+      if (response?.headersSent === false) response.shouldKeepAlive = false;
     this.threads?.drain();
   }
 
@@ -248,36 +253,59 @@ export class HttpFront {
     if (this.isClosing || (!this.server.listening && this.inThread === null)) return;
     this.isClosing = true;
     this.drain();
-    await Promise.all([this.closeOwn(), this.threads?.close()]);
+    this.awaitsRequests = true;
+    await Promise.all([this.closeOwn(), this.threads?.close()]).finally(() => (this.awaitsRequests = false));
   }
 
   private closeOwn(): Promise<void> {
     return new Promise((resolve) => {
-      let cutIdle: NodeJS.Timeout | undefined;
-      const cutAll = setTimeout(() => {
-        this.server.closeAllConnections();
-        for (const socket of this.beneathTls) socket.destroy();
-      }, this.leftMs());
+      let sweeps: NodeJS.Timeout | undefined;
+      const sweep = this.sweeper(performance.now() + this.leftMs());
       const closed = (): void => {
         const [open] = this.adopted;
         if (open !== undefined) return void open.once('close', closed);
-        clearTimeout(cutIdle);
-        clearTimeout(cutAll);
+        clearInterval(sweeps);
         resolve();
       };
       const stopListening = (): void => {
         // Node's `close` calls this, which would end kept-alive connections without their grace period.
         this.server.closeIdleConnections = () => undefined;
-        this.server.close(closed);
         // Deferred, because a late timer runs before requests that arrived meanwhile are read.
-        cutIdle = setTimeout(
-          () => setImmediate(() => this.connections.forEach((answer, socket) => answer === null && socket.destroy())),
-          IDLE_DRAIN_MS,
-        );
+        sweeps = setInterval(() => setImmediate(sweep), IDLE_DRAIN_MS);
+        this.server.close(closed);
       };
       // Closing resets connections in the accept backlog. Node accepts them between two immediates.
       setImmediate(() => setImmediate(stopListening));
     });
+  }
+
+  /** Returns a function that closes the connections that were idle at its last call too, and cuts overdue requests. */
+  private sweeper(usualEndMs: number): () => void {
+    const stopMs = this.drainsSinceMs ?? usualEndMs;
+    let wasBusy = new Set<Duplex>();
+    let hasSaidSo = false;
+    return () => {
+      const nowMs = performance.now();
+      const busy = new Set<Duplex>();
+      let cutCount = 0;
+      for (const [socket, response] of this.connections) {
+        if (response === null) {
+          if (!wasBusy.has(socket)) socket.destroy();
+        } else if (nowMs < Math.max(usualEndMs, deadlineOf(response, stopMs))) {
+          busy.add(socket);
+        } else {
+          socket.destroy();
+          cutCount += 1;
+        }
+      }
+      wasBusy = busy;
+      if (nowMs < usualEndMs) return;
+      const logger = this.identity?.logger;
+      if (cutCount > 0) logger?.warn({ count: cutCount }, 'requests or streams were cut, because this service stops');
+      if (busy.size === 0) for (const socket of this.beneathTls) socket.destroy();
+      else if (!hasSaidSo) logger?.info({ count: busy.size }, 'waiting for requests to finish before stopping');
+      hasSaidSo = true;
+    };
   }
 
   private leftMs(): number {

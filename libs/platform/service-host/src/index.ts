@@ -44,6 +44,7 @@ export { type FrontHandlers, type RunningService, type ServiceDefinition, startS
 export { type Relayed } from './threads/relay.js';
 export { startThreadFront } from './threads/thread-front.js';
 export { listenFailure } from './start-failure.js';
+export { letFinish } from './stop-deadlines.js';
 export { lastingFilesMax, openFilesMax, requireFileToWait, RESERVED_FILES } from './open-files.js';
 export { chooseEncoding, type Encoding } from './choose-encoding.js';
 export { JoinRefusals, type RefusedJoin } from './access/join-refusals.js';

@@ -98,6 +98,14 @@ test('a second signal ends at once', async () => {
   expect(at.lines).toEqual(['second SIGINT: ending at once']);
 });
 
+test('a SIGTERM that comes from both systemd and a parent counts once', async () => {
+  const { at, running } = await run();
+  await running;
+  at.raise('SIGTERM');
+  at.raise('SIGTERM');
+  await expect(at.exited).resolves.toBe(0);
+});
+
 test('a wrong configuration: one line per problem, 78', async () => {
   const { at, running } = await run({ MUSTER_HTTP_PORT: 'http', MUSTER_NODE_ZONES: 'a' });
   await running;

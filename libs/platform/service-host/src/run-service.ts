@@ -19,8 +19,12 @@ export interface ProcessPort {
   say(line: string): void;
 }
 
-/** After this long a shutdown has failed. Milliseconds. */
+/** After this long a shutdown has failed, unless it waits for requests. Milliseconds. */
 const SHUTDOWN_MS_MAX = 10_000;
+/** The time for the steps that follow such a wait. Milliseconds. */
+const LAST_STEPS_MS = 2000;
+/** systemd signals all processes of a unit, and `muster server` passes its own signal on. Milliseconds. */
+const SAME_SIGTERM_MS = 1000;
 const START_GRACE_MS = 3_000;
 /** `EX_CONFIG` of sysexits.h. */
 const EXIT_CONFIG = 78;
@@ -66,17 +70,23 @@ async function leave(running: RunningService | null, code: number, at: ProcessPo
 }
 
 function endOnSignals(starting: Promise<RunningService>, at: ProcessPort, startGraceMs: number): void {
-  let isEnding = false;
+  let endsSinceMs: number | null = null;
+  let running: RunningService | undefined;
+  starting.then((started) => (running = started)).catch(() => undefined);
   const end = (signal: string): void => {
-    if (isEnding) {
+    if (endsSinceMs !== null) {
+      if (signal === 'SIGTERM' && performance.now() - endsSinceMs < SAME_SIGTERM_MS) return;
       at.say(`second ${signal}: ending at once`);
       return at.exit(1);
     }
-    isEnding = true;
-    const isLate = setTimeout(() => {
+    endsSinceMs = performance.now();
+    const judge = (hadWaited: boolean): void => {
+      const waits = running?.awaitsRequests() === true;
+      if (waits || hadWaited) return void (isLate = setTimeout(judge, LAST_STEPS_MS, waits));
       at.say(`shutdown took more than ${SHUTDOWN_MS_MAX} ms: ending at once`);
       at.exit(1);
-    }, SHUTDOWN_MS_MAX);
+    };
+    let isLate = setTimeout(judge, SHUTDOWN_MS_MAX, false);
     void close(starting, signal, at, startGraceMs).finally(() => clearTimeout(isLate));
   };
   at.on('SIGTERM', () => end('SIGTERM'));

@@ -93,6 +93,8 @@ export interface RunningService {
   readonly subscribed: Promise<void>;
   /** Not ready -> the hooks of the application -> close. */
   close(): Promise<void>;
+  /** True while `close` waits for requests, each of which has a deadline. */
+  awaitsRequests(): boolean;
   /** Flushes the log within a time limit. The last step before the process ends. */
   closeLog(): Promise<void>;
 }
@@ -187,6 +189,7 @@ async function startBehind<C extends HostedConfig>(
       closeService({ app, front, health })
         .then(() => tracing?.close())
         .finally(() => (unwatch?.(), tls?.close())),
+    awaitsRequests: () => front.awaitsRequests,
     closeLog,
   };
 }

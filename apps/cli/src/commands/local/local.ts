@@ -7,7 +7,7 @@ import {
   type ControlResponse,
   removeSockets,
 } from '../../local-cluster/control-socket.js';
-import { leftovers, untilGone } from '../../local-cluster/leftovers.js';
+import { leftovers, untilFinished, untilGone } from '../../local-cluster/leftovers.js';
 import { isSameProcess } from '../../local-cluster/process-identity.js';
 import {
   type ClusterState,
@@ -111,6 +111,7 @@ export async function runDown(context: CliContext, options: LocalOptions): Promi
   const state = stateOrRefuse(home);
   if (isSameProcess(state.up)) {
     await ask(context, options, { op: 'down' });
+    await untilFinished(state);
     const killedCount = await untilGone(
       {
         ...state,

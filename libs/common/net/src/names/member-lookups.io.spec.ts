@@ -8,14 +8,25 @@ import { promisify } from 'node:util';
 const PROGRAM = join(import.meta.dirname, '../../testing/names-in-namespace.mjs');
 const APART = ['--map-root-user', '--net', '--mount'];
 const canRun = process.env['CI'] !== undefined || spawnSync('unshare', [...APART, 'ip', 'link']).status === 0;
-const NAMES = ['shop', 'SHOP', 'mail.test', 'api.example.com', 'api.example.com.', 'listed', 'alias', 'broken', 'nobody'];
+const NAMES = [
+  'shop',
+  'SHOP',
+  'mail.test',
+  'api.example.com',
+  'api.example.com.',
+  'listed',
+  'alias',
+  'broken',
+  'nobody',
+];
 
 async function resolveUnder(resolvConf: string): Promise<{ ours: object; system: object; waiting: boolean }> {
   const folder = mkdtempSync(join(tmpdir(), 'muster-names-'));
   try {
     writeFileSync(join(folder, 'resolv.conf'), `nameserver 127.0.0.1\n${resolvConf}\n`);
     writeFileSync(join(folder, 'hosts'), '# 10.9.9.9 shop\n10.1.1.1\tListed alias # nobody\n');
-    const setUp = 'ip link set lo up; mount --bind hosts /etc/hosts; mount --bind resolv.conf /etc/resolv.conf; exec "$@"';
+    const setUp =
+      'ip link set lo up; mount --bind hosts /etc/hosts; mount --bind resolv.conf /etc/resolv.conf; exec "$@"';
     const command = [...APART, 'sh', '-ec', setUp, 'sh', process.execPath, PROGRAM, ...NAMES];
     const { stdout } = await promisify(execFile)('unshare', command, { cwd: folder, timeout: 20_000 });
     return JSON.parse(stdout) as Awaited<ReturnType<typeof resolveUnder>>;

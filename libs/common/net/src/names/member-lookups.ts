@@ -8,7 +8,9 @@ import { MemberResolver } from './member-resolver.js';
 import { askNameServers } from './name-servers.js';
 import { watchSystemNames } from './system-files.js';
 
-export const memberResolver = new MemberResolver(lookUpBy({ readSystem: watchSystemNames(), askNameServers, askSystem }));
+export const memberResolver = new MemberResolver(
+  lookUpBy({ readSystem: watchSystemNames(), askNameServers, askSystem }),
+);
 
 /** Makes the option `lookup` of a socket. `find` gives at least one address, or rejects. */
 export const asLookupOption =

@@ -124,7 +124,11 @@ export class Attempt implements Running<HttpAnswer> {
     this.request.destroy();
   }
 
-  private connecting(socket: Socket & { readonly secureConnecting?: boolean }, host: string, isMemberBusy: () => boolean): void {
+  private connecting(
+    socket: Socket & { readonly secureConnecting?: boolean },
+    host: string,
+    isMemberBusy: () => boolean,
+  ): void {
     const isOpen = !socket.connecting && socket.secureConnecting !== true;
     if (this.request.reusedSocket || isOpen) return this.connected();
     const mayWait = (beganMs: number): boolean => performance.now() - beganMs < BUSY_MS_MAX && isMemberBusy();

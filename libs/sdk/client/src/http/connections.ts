@@ -45,7 +45,8 @@ export class Connections {
 
 /** Whether so many requests are at this instance that a late connection is explained by its full accept queue. */
 export function isBusy(agent: Agent, host: string, port: string): boolean {
-  const [, sockets = []] = Object.entries(agent.sockets).find(([name]) => name.startsWith(`${host}:${port === '' ? '' : `${port}:`}`)) ?? [];
+  const [, sockets = []] =
+    Object.entries(agent.sockets).find(([name]) => name.startsWith(`${host}:${port === '' ? '' : `${port}:`}`)) ?? [];
   return sockets.filter(({ connecting }) => !connecting).length >= BUSY_CONNECTIONS;
 }
 
