@@ -488,6 +488,6 @@ test.each([
   [{ gateway: { routes: [{ prefix: '/exports', service: 'exports', headersTimeoutMs: 1_800_000 }] } }, 1815],
   [{ extraEnv: [{ name: 'MUSTER_GATEWAY_HEADERS_TIMEOUT_MS', value: '120000' }] }, 135],
 ])('with %j, a gateway has %i s to let its requests finish', (values, seconds) => {
-  const { spec } = templates(render({ trial: { enabled: true }, ...values }))['muster-gateway'] ?? {};
+  const { spec } = templates(render(values))['muster-gateway'] ?? {};
   expect(spec?.terminationGracePeriodSeconds).toBe(seconds);
 });

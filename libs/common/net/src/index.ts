@@ -15,7 +15,6 @@ export {
   withScheme,
 } from './own-address.js';
 export { asLookupOption, memberLookup, memberResolver } from './names/member-lookups.js';
-export { bindHostFor, hostTowards, isHost, isLoopback, plainHost, withScheme } from './own-address.js';
 export { isOwn, markOwn, publishedCall, SERVICE_CALLS, type ServiceCall } from './own-calls.js';
 export { readPem, secureContextOf } from './pem.js';
 export { type EgressProxy, ProxyError, proxyOf } from './proxy-of.js';

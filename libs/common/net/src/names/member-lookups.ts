@@ -29,14 +29,17 @@ export const memberLookup = asLookupOption((host) => memberResolver.find(host));
 
 /** A machine without IPv6 uses only the IPv4 addresses of a name that has both. */
 function withinReach(addresses: readonly string[]): readonly string[] {
-  const near = addresses.filter((address) => isIP(address) === 4 || address === '::1');
-  return near.length === 0 || near.length === addresses.length || hasIpv6() ? addresses : near;
+  if (new Set(addresses.map((address) => isIP(address))).size === 1) return addresses;
+  const own = ownIpv6();
+  const hasRoute = own.some((address) => address !== '::1');
+  return addresses.filter((address) => hasRoute || isIP(address) === 4 || own.includes(address));
 }
 
-function hasIpv6(): boolean {
+function ownIpv6(): string[] {
   try {
-    return Object.values(networkInterfaces()).some((own) => own?.some((at) => at.family === 'IPv6' && !at.internal));
+    const all = Object.values(networkInterfaces()).flatMap((ofInterface) => ofInterface ?? []);
+    return all.filter(({ family }) => family === 'IPv6').map(({ address }) => address);
   } catch {
-    return true;
+    return [];
   }
 }
