@@ -199,7 +199,7 @@ services:
   gateway:
     <<: *service
     command: [apps/gateway/dist/main.js]
-    # It takes as many open requests as this memory holds: about 8,000.
+    # It takes as many open requests as this memory holds: about 7,000.
     mem_limit: 512m
     # Its requests may finish within `gateway.headersTimeoutMs`.
     stop_grace_period: 70s

@@ -35,13 +35,15 @@ async function resolveUnder(resolvConf: string): Promise<{ ours: object; system:
   }
 }
 
-(canRun ? test : test.skip).each([
-  ['Kubernetes', 'search prod.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5', ['10.0.0.1']],
-  ['Docker', 'search .\noptions ndots:0', 'ENOTFOUND'],
-  ['a host with a domain', 'search other.example\ndomain prod.svc.cluster.local', ['10.0.0.1']],
-])('as on %s, names resolve like those of the system, and none waits for twenty silent ones', async (_, conf, shop) => {
-  const { ours, system, waiting } = await resolveUnder(conf);
-  expect(ours).toEqual(system);
-  expect(ours).toMatchObject({ shop, alias: ['10.1.1.1'], 'api.example.com': ['10.0.0.3'], nobody: 'ENOTFOUND' });
-  expect(waiting).toBe(true);
+(canRun ? describe : describe.skip)('beside twenty silent names', () => {
+  test.each([
+    ['Kubernetes', 'search prod.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5', ['10.0.0.1']],
+    ['Docker', 'search .\noptions ndots:0', 'ENOTFOUND'],
+    ['a host with a domain', 'search other.example\ndomain prod.svc.cluster.local', ['10.0.0.1']],
+  ])('as on %s, names resolve like those of the system, and none waits', async (_, conf, shop) => {
+    const { ours, system, waiting } = await resolveUnder(conf);
+    expect(ours).toEqual(system);
+    expect(ours).toMatchObject({ shop, alias: ['10.1.1.1'], 'api.example.com': ['10.0.0.3'], nobody: 'ENOTFOUND' });
+    expect(waiting).toBe(true);
+  });
 });

@@ -123,7 +123,7 @@ test('the places follow memory and open files', () => {
   const roomy = { memoryBytes: 2 ** 34, heapBytes: 2 ** 32, openFilesMax: Infinity };
   expect(placesFor(roomy)).toEqual({ count: 20_000, bound: 'ceiling' });
   expect(placesFor({ ...roomy, openFilesMax: 4096 })).toEqual({ count: 1536, bound: 'open-files' });
-  const small = placesFor({ ...roomy, memoryBytes: 2 ** 29, heapBytes: 0.4 * 2 ** 29 });
+  const small = placesFor({ ...roomy, memoryBytes: 2 ** 29, heapBytes: 229 * 2 ** 20 });
   expect([small.bound, small.count > 6000]).toEqual(['memory', true]);
 });
 

@@ -18,7 +18,8 @@ export interface Places {
 const MIB = 2 ** 20;
 /** What a gateway needs without requests, and for each open one, with its two connections. Bytes. */
 const MEMORY = { idle: 160 * MIB, each: 44 * 1024 };
-const HEAP = { idle: 64 * MIB, each: 16 * 1024 };
+/** A request takes 16 KiB of the heap, and V8 needs a third of it free. */
+const HEAP = { idle: 64 * MIB, each: 24 * 1024 };
 /** For idle connections and the gateway's own files; at most a quarter of the limit. */
 const FILES_RESERVED = 2500;
 /** More would run out of local ports at one member, of which Linux has about 28,000. */
