@@ -251,6 +251,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     noteForwarded(chunk);
     if (this.input.context.response.write(chunk)) return;
     controller.pause();
+    this.input.context.bodyUse.onBackPressure();
     // Listen only when needed: most responses fit in the buffer.
     if (!this.isDrainAwaited) this.input.context.response.on('drain', this.onDrain);
     this.isDrainAwaited = true;

@@ -8,7 +8,7 @@ import { Occupancy, type SharedCounts } from './occupancy.js';
 
 export interface GateLimits {
   /** What the resources of the process allow. It applies where no limit is set. */
-  readonly places: Places;
+  readonly places: Pick<Places, 'count' | 'bound'> & Partial<Places>;
   readonly inflightMax?: number | undefined;
   readonly streamsMax?: number | undefined;
   readonly connectionsPerMember?: number | undefined;
@@ -36,6 +36,8 @@ export const ownPlaces = (): Places =>
 export class Gate {
   /** For a stream that gets no place. */
   readonly streamShortage: Shortage;
+  /** The further places of a request with a slow reader. A limit that an operator has set counts requests alone. */
+  readonly bufferPlaces: number;
   private readonly requestShortage: Shortage;
   private readonly admission: Admission;
   private loop = { usage: performance.eventLoopUtilization(), atMs: 0, isSaturated: false };
@@ -48,6 +50,7 @@ export class Gate {
         : { reason: places.bound, limit: places.count };
     this.requestShortage = shortageOf(inflightMax, 'inflight-max');
     this.streamShortage = shortageOf(streamsMax, 'streams-max');
+    this.bufferPlaces = inflightMax === undefined ? (places.forBuffers ?? 0) : 0;
     const poolOf = (size = places.count, cell?: SharedArrayBuffer): FairPool =>
       new FairPool(size, new Occupancy(cell), threadCount);
     this.admission = new Admission({

@@ -276,6 +276,7 @@ export class Proxy {
           isUsed: false,
           isTooLarge: false,
           bytesMax: route.bodyBytesMax ?? Number.POSITIVE_INFINITY,
+          onBackPressure: () => ticket.holdBuffers(this.gate.bufferPlaces),
         },
         caller,
         passAt: passAt(route, caller, this.options.token),

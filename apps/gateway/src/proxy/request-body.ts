@@ -24,6 +24,8 @@ export interface BodyUse {
   readonly bytesMax: number;
   /** Longest silence of the client within its body. It takes the place of a limit for the whole request. Milliseconds. */
   readonly pauseMsMax: number;
+  /** Called when an upload or an answer has to wait for its reader. */
+  readonly onBackPressure: () => void;
   /** The whole body, if it was read beforehand so that it can be sent again. */
   whole?: Buffer;
 }
@@ -79,7 +81,9 @@ export class RequestBody extends Readable {
       this.destroy(new Error(`the body is larger than ${this.use.bytesMax} bytes`));
       return;
     }
-    if (!this.push(chunk)) this.request.pause();
+    if (this.push(chunk)) return;
+    this.request.pause();
+    this.use.onBackPressure();
   };
 
   /** While the request is paused, the member is the one that is slow. */

@@ -1,6 +1,6 @@
 /** `Admission` beside a proxy without limits, on virtual time. */
 import { type Flow, type FlowResult, type Load, playLoad } from '../../testing/play-load.js';
-import { Admission, FairPool, placesFor, routeName } from '../index.js';
+import { Admission, FairPool, placesFor, routeName, type Ticket } from '../index.js';
 
 const always = (value: number) => (): number => value;
 const step = (before: number, atMs: number, after: number) => (nowMs: number) => (nowMs < atMs ? before : after);
@@ -121,10 +121,24 @@ describe('a member that answers 500 requests a second', () => {
 
 test('the places follow memory and open files', () => {
   const roomy = { memoryBytes: 2 ** 34, heapBytes: 2 ** 32, openFilesMax: Infinity };
-  expect(placesFor(roomy)).toEqual({ count: 20_000, bound: 'ceiling' });
-  expect(placesFor({ ...roomy, openFilesMax: 4096 })).toEqual({ count: 1536, bound: 'open-files' });
+  expect(placesFor(roomy)).toEqual({ count: 20_000, forBuffers: 0, bound: 'ceiling' });
+  expect(placesFor({ ...roomy, openFilesMax: 4096 })).toEqual({ count: 1536, forBuffers: 0, bound: 'open-files' });
   const small = placesFor({ ...roomy, memoryBytes: 2 ** 29, heapBytes: 229 * 2 ** 20 });
-  expect([small.bound, small.count > 6000]).toEqual(['memory', true]);
+  expect([small.bound, small.count > 6000, small.forBuffers]).toEqual(['memory', true, 3]);
+});
+
+test('the buffers of slow readers take places, and give them back', () => {
+  const admission = new Admission({ requests: new FairPool(100) });
+  const fill = (): Ticket[] =>
+    Array.from({ length: 100 }).flatMap(() => {
+      const ticket = admission.admit('shop', 'GET /', 0);
+      if (typeof ticket === 'string') return [];
+      ticket.holdBuffers(3);
+      return [ticket];
+    });
+  const first = fill();
+  for (const ticket of first) ticket.end(0);
+  expect([first.length, fill().length]).toEqual([23, 23]);
 });
 
 test.each([

@@ -44,6 +44,7 @@ export class Ticket {
   private pool: FairPool;
   private readonly number: number;
   private isAnswered = false;
+  private bufferPlaces = 0;
 
   constructor(
     private readonly pools: AdmissionOptions,
@@ -72,11 +73,17 @@ export class Ticket {
     return true;
   }
 
+  /** Data waits for a slow reader, so the request takes up to `places` more, within its service's share. */
+  holdBuffers(places: number): void {
+    while (this.bufferPlaces < places && this.pools.requests.enter(this.service)) this.bufferPlaces += 1;
+  }
+
   /** Call it once, however the request ends. `wasGivenUp`: its caller left, or it timed out. */
   end(nowMs: number, wasGivenUp = false): void {
     if (!this.isAnswered && wasGivenUp) this.route.limit.lost(nowMs - this.admittedAtMs);
     else if (!this.isAnswered) this.route.limit.failed();
     this.route.ended(this.number, this.isAnswered);
     this.pool.leave(this.service);
+    for (let left = 0; left < this.bufferPlaces; left++) this.pools.requests.leave(this.service);
   }
 }

@@ -30,8 +30,6 @@ export class LocalPlaceCount implements PlaceCount {
 export const FULL_SHARE = 0.9;
 
 export class FairPool {
-  /** Places that were taken through this object. */
-  count = 0;
   private readonly byService = new Map<string, number>();
 
   /** With several threads, each has an object of its own, and all have the same `places`. */
@@ -53,13 +51,11 @@ export class FairPool {
     const heldMax = Math.max(share * leftByOthers, Math.floor((share + extra) * leftByOthers));
     if (held >= heldMax || !this.places.enter(this.size)) return false;
     this.byService.set(service, (this.byService.get(service) ?? 0) + 1);
-    this.count += 1;
     return true;
   }
 
   leave(service: string): void {
     this.byService.set(service, (this.byService.get(service) ?? 1) - 1);
-    this.count -= 1;
     this.places.leave();
   }
 }

@@ -11,6 +11,8 @@ export interface Resources {
 
 export interface Places {
   readonly count: number;
+  /** The further places that stand for the buffers of a request whose reader is slow. 0 where memory is plenty. */
+  readonly forBuffers: number;
   /** What allows no more. */
   readonly bound: 'memory' | 'open-files' | 'ceiling';
 }
@@ -20,6 +22,8 @@ const MIB = 2 ** 20;
 const MEMORY = { idle: 160 * MIB, each: 44 * 1024 };
 /** A request takes 16 KiB of the heap, and V8 needs a third of it free. */
 const HEAP = { idle: 64 * MIB, each: 24 * 1024 };
+/** What waits in the gateway for a slow reader of an answer or an upload. Bytes. */
+const BUFFER_BYTES = 160 * 1024;
 /** For idle connections and the gateway's own files; at most a quarter of the limit. */
 const FILES_RESERVED = 2500;
 /** More would run out of local ports at one member, of which Linux has about 28,000. */
@@ -32,5 +36,11 @@ export function placesFor({ memoryBytes, heapBytes, openFilesMax }: Resources): 
   const byMemory = Math.max(PLACES_MIN, Math.floor(fitting));
   const byFiles = Math.floor(Math.max(0.75 * openFilesMax, openFilesMax - FILES_RESERVED) / 2);
   const count = Math.min(byMemory, byFiles, PLACES_MAX);
-  return { count, bound: count === PLACES_MAX ? 'ceiling' : count === byFiles ? 'open-files' : 'memory' };
+  const bytesEach = Math.max(MEMORY.each, (memoryBytes - MEMORY.idle) / count);
+  const forBuffers = Math.round((MEMORY.each + BUFFER_BYTES) / bytesEach - 1);
+  return {
+    count,
+    forBuffers: Math.max(0, forBuffers),
+    bound: count === PLACES_MAX ? 'ceiling' : count === byFiles ? 'open-files' : 'memory',
+  };
 }
