@@ -314,6 +314,7 @@ test('a member that refuses gets no more than its turn, also while its peers wei
   const router = routerOf(member('a'), member('b', { status: 'JOINING' }), member('c', { status: 'JOINING' }));
   for (let count = 0; count < 5; count++)
     router.finished({ nodeId: 'a', incarnation: 1, outcome: 'answered', status: 401, nowMs: 0 });
+  router.finished({ nodeId: 'b', incarnation: 1, outcome: 'answered', nowMs: 0 });
   expect(shares(router)['a']).toBeCloseTo(1 / 3, 1);
 });
 

@@ -54,6 +54,12 @@ describe.each([1, 2, 3])('seed %d', (seed) => {
     expect([...outcome.named]).toEqual([0]);
   });
 
+  test("a member that is alone in the caller's zone is compared again, although its peers refused when they were last asked", () => {
+    const statusOf: Scene['statusOf'] = (member, { atMs }) =>
+      atMs > 5000 && (member === 0 || atMs < 15_000) ? 401 : 200;
+    expect(shareOf(0, play({ isZoned: true, statusOf }), ({ atMs }) => atMs > 20_000)).toBeLessThan(0.05);
+  });
+
   test('an outlier keeps the routes that it serves', () => {
     const routeOf = ({ index }: Visit): string => (index % 2 === 0 ? '/private' : '/public');
     const statusOf: Scene['statusOf'] = (member, visit) =>

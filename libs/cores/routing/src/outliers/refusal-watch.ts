@@ -47,6 +47,10 @@ export class RefusalWatch implements Standard {
   /** Taken at the first refusal after a success, so that the trouble itself is never taken for usual. */
   private before: { readonly usual: Usual; readonly atMs: number; readonly routeCount: number } | null = null;
   private peerShares: readonly number[] = [];
+  /** The route's count of answers after the member's last one. */
+  private routeCountSeen = 0;
+  /** It has refused twice in a row, and no peer has answered in between. */
+  private isUncompared = false;
 
   constructor(
     readonly nodeId: string,
@@ -98,6 +102,8 @@ export class RefusalWatch implements Standard {
   }
 
   isSuspicious(share: number, peerShare: number): boolean {
+    // What is known of the peers may be old, as for those in another zone. A suspicion makes them answer again.
+    if (this.isUncompared) return true;
     const isKnown = this.before?.usual.isKnown === true;
     const peerCount = this.peerShares.length;
     if (peerCount < 2 && !isKnown) return false;
@@ -126,7 +132,10 @@ export class RefusalWatch implements Standard {
     this.answeredAtMs = nowMs;
     this.recentShare += ((result === 'failure' ? 1 : 0) - this.recentShare) * RECENT_WEIGHT;
     this.test.end();
+    const { tally } = this.route.results;
+    this.isUncompared = result === 'failure' && this.streak > 1 && tally.count === this.routeCountSeen;
     this.verdicts.note(result, nowMs, caller);
+    this.routeCountSeen = tally.count;
   }
 }
 
