@@ -8,7 +8,10 @@ import { eventually, freePort } from '@muster/testing';
 const PROGRAM = `require('node:http').createServer((request, response) => {
   console.log('request', request.url);
   response.end(process.env.MUSTER_SERVICE);
-}).listen(process.env.PORT, '127.0.0.1');`;
+}).listen(process.env.PORT, process.env.BIND ?? '127.0.0.1');`;
+
+/** Only Linux has a second loopback address without set-up. */
+const testOnLinux = process.platform === 'linux' ? test : test.skip;
 
 let server: TestServer;
 beforeAll(async () => {
@@ -56,6 +59,18 @@ test(
     expect(admin.output.match(/^request .*/gm)).toEqual(['request /cart']);
   },
   4 * WAIT_MS,
+);
+
+testOnLinux(
+  'a member that listens at one address of its machine, and announces another, gets no requests',
+  async () => {
+    const port = await freePort();
+    await join('stock', port);
+    const env = { PORT: String(port), BIND: '127.0.0.2', MUSTER_NODE_ADVERTISE_HOST: '127.0.0.1' };
+    await server.join('elsewhere', env, PROGRAM);
+    expect(await server.read('/cluster/members/elsewhere')).toContain('"answeredBy":{"nodeId":"stock"');
+  },
+  2 * WAIT_MS,
 );
 
 test(

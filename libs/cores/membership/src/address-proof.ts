@@ -31,8 +31,8 @@ const BASE_PATH = /^\w+:\/\/[^/]+\/[^?#]/;
 const proofsOf = ({ tags }: Claimant): string[] =>
   tags[PROOF_TAG]?.split('+') ?? (programIn(tags) === undefined ? [] : ['port']);
 
-export const holdsPort = (claimant: Claimant): boolean => proofsOf(claimant).includes('port');
-export const answersQuestion = (claimant: Claimant): boolean => proofsOf(claimant).includes('http');
+const holdsPort = (claimant: Claimant): boolean => proofsOf(claimant).includes('port');
+const answersQuestion = (claimant: Claimant): boolean => proofsOf(claimant).includes('http');
 
 const hasAgent = ({ tags, probeUrl }: Claimant): boolean => PROOF_TAG in tags || probeUrl !== null;
 const hostOf = (address: string | undefined): string | undefined => address?.slice(0, address.lastIndexOf(':'));
@@ -66,6 +66,10 @@ export function questionAbout(
     : null;
 }
 
+/** Whether the question by HTTP would probably reach an application, because its agent does not answer it. */
+export const wouldDisturb = (reached: readonly Claimant[]): boolean =>
+  reached.some((claimant) => !answersQuestion(claimant) && (holdsPort(claimant) || !reached.some(answersQuestion)));
+
 /**
  * Who answers at an address; null if nothing has answered. `reached` are the probed claimants that have answered as
  * themselves, and `named` is the answer by HTTP.
@@ -74,8 +78,9 @@ export function answerersOf(reached: readonly Claimant[], named: readonly Answer
   const holders = reached.filter(holdsPort).map(answererOf);
   // Workers that share a port take turns in answering, so all that hold it count.
   if (named !== null && named.length > 0) return [...named.map(withPlainEnvironment), ...holders];
-  // A claimant on that machine that does not say whether it holds the port may be the one that answers.
-  if (holders.length > 0 && holders.length === reached.length) return holders;
+  // Only the preload sees where its process listens, so any other claimant on that machine may be the one that answers.
+  const isKnown = (claimant: Claimant): boolean => holdsPort(claimant) || programIn(claimant.tags) !== undefined;
+  if (holders.length > 0 && reached.every(isKnown)) return holders;
   return named === null && reached.length === 0 ? null : [];
 }
 

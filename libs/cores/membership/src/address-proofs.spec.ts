@@ -18,6 +18,8 @@ const URL = `http://${HOST}:3000`;
 const AGENTS = {
   preload: { 'muster-proof': 'http+port', 'muster-program': 'main.js' },
   'preload of 2.0': { 'muster-program': 'main.js' },
+  'preload that listens elsewhere': { 'muster-proof': 'http', 'muster-program': 'main.js' },
+  'wrapper with a host': {},
   'in code': { 'muster-proof': 'http' },
   wrapper: { 'muster-proof': 'port' },
   none: {},
@@ -209,6 +211,19 @@ test('a silent address is asked again at once when a process joins, whatever tha
   const fleet = new Fleet().start(shop).run(600);
   expect(fleet.askedCount).toBeLessThan(30);
   expect(fleet.start({ ...admin, url: 'http://10.0.0.1:8002', listensAt: URL }).run(2).excluded).toEqual(['shop-1']);
+});
+
+test.each([
+  ['preload that listens elsewhere', URL],
+  ['preload that listens elsewhere', `tcp://${HOST}:3001`],
+  ['wrapper with a host', URL],
+  ['in code', URL],
+] as const)('on one machine, a member (%s) is excluded if another listens at its %s', (agent, url) => {
+  const both = [
+    { ...admin, url },
+    { ...shop, agent, url, isHere: true, listensAt: null },
+  ];
+  for (const order of [both, both.toReversed()]) expect(new Fleet().start(...order).excluded).toEqual(['shop-1']);
 });
 
 test('a process of another cluster is found too', () => {

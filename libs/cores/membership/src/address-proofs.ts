@@ -5,13 +5,13 @@
 import type { Answerer } from '@muster/contracts';
 import {
   answerersOf,
-  answersQuestion,
   type Claimant,
   isContested,
   judgeAddress,
   provableAddressesOf,
   type Question,
   questionAbout,
+  wouldDisturb,
 } from './address-proof.js';
 import type { Command, MemberCommand, SingleCommand, VerifyCommand } from './command.js';
 import { formatForeignAddress } from './exclusion.js';
@@ -158,7 +158,7 @@ export class AddressProofs {
       .filter((record) => record.status !== 'LEFT' && !replaced.has(record.nodeId))
       .filter((record) => provableAddressesOf(record).includes(address));
     return {
-      running: [...listed.filter(({ status }) => !isGone(status)), ...newcomers],
+      running: [...listed.filter(({ status }) => !isGone(status) && status !== 'LEAVING'), ...newcomers],
       all: [...listed, ...newcomers],
     };
   }
@@ -185,7 +185,7 @@ export class AddressProofs {
     const reachedIds = new Set<string>();
     const probes = countDown(() => {
       const reached = probed.filter(({ nodeId }) => reachedIds.has(nodeId));
-      if (httpUrl === null || !reached.every(answersQuestion)) answer(answerersOf(reached, null));
+      if (httpUrl === null || wouldDisturb(reached)) answer(answerersOf(reached, null));
       else this.host.ask(httpUrl, (named) => answer(answerersOf(reached, named)));
     });
     for (const claimant of probed) {
@@ -243,7 +243,7 @@ export class AddressProofs {
 
 interface Claimants {
   readonly running: readonly Claimant[];
-  /** Includes those that are DOWN, which a caller may still try. */
+  /** Includes those that are DOWN or LEAVING, which may have given the port up, and which a caller may still try. */
   readonly all: readonly Claimant[];
 }
 

@@ -31,3 +31,7 @@ export function hostOf({ address }: Endpoint, ownHost: string): string {
   if (address === '0.0.0.0' && ownHost === '::1') return '127.0.0.1';
   return address === '::' || address === '0.0.0.0' ? ownHost : unmappedIp(address);
 }
+
+/** True if connections to `host` on this machine surely reach the endpoint. Another process may have the port at another address. */
+export const listensAt = ({ address }: Pick<Endpoint, 'address'>, host: string): boolean =>
+  address === '::' || address === '0.0.0.0' || unmappedIp(address) === host;

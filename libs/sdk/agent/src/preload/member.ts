@@ -16,6 +16,8 @@ export interface MemberOptions {
   readonly calls: CallTable | undefined;
   readonly httpUrl: () => string | undefined;
   readonly rpcUrl: () => string | undefined;
+  /** True if the process itself listens at the addresses that it announces. */
+  readonly holdsPort: boolean;
   /** This function is called whenever heartbeats begin to reach the cluster. */
   readonly onJoined: (nodeId: string) => void;
   readonly onFault: (reason: string) => void;
@@ -51,12 +53,12 @@ export class Member {
   private isWorker = false;
 
   constructor(private readonly options: MemberOptions) {
-    const { settings, httpUrl, rpcUrl } = options;
+    const { settings, httpUrl, rpcUrl, holdsPort } = options;
     const ofPreload = {
       [LATE_IDENTITY]: {
         id: heldOnDemand(() => this.holdId()),
         rpcUrl,
-        holdsPort: settings.advertisePort === undefined,
+        holdsPort,
       },
       [IGNORED_STOP]: this.ignoredStop.signal,
     };

@@ -25,7 +25,7 @@ import { Readiness } from '../requests/readiness.js';
 import { samplingNotice } from '../strain/sampling-guard.js';
 import { agentOptionsOf } from './agent-options.js';
 import { EarlyCalls } from './early-calls.js';
-import { chosenOf, type Endpoint, hostOf } from './endpoints.js';
+import { chosenOf, type Endpoint, hostOf, listensAt } from './endpoints.js';
 import { Member } from './member.js';
 import { OwnRun, type Signs } from './own-run.js';
 import type { Program } from './program.js';
@@ -230,9 +230,18 @@ export class Preload {
       calls: this.earlyCalls?.handOver(),
       httpUrl: () => (this.endpoint?.scheme === 'tcp' ? undefined : this.url(this.endpoint)),
       rpcUrl: () => this.url(this.rpcEndpoint()),
+      holdsPort: this.holdsPort(),
       onJoined: (nodeId) => this.onJoined(nodeId),
       onFault: (reason) => this.print('failing', `${this.settings.service} cannot join, and keeps trying: ${reason}`),
     }));
+  }
+
+  /** With a host from the settings, that is known only of the ports that are open already. */
+  private holdsPort(): boolean {
+    const { host, advertisePort } = this.settings;
+    const announced = [this.endpoint, this.rpcEndpoint()].filter((endpoint) => endpoint !== undefined);
+    const isAtHost = host === undefined || (announced.length > 0 && announced.every((it) => listensAt(it, host)));
+    return advertisePort === undefined && isAtHost;
   }
 
   /** The start line is printed once more when a member gets its first port. */
