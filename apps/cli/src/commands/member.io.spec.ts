@@ -25,9 +25,9 @@ const refusal = (statusCode: number, code: string): object => ({ statusCode, cod
 test.each([
   [
     'drain',
-    /^a is draining: it finishes its current work and gets no new work\. `muster uncordon a --url \S+` undoes that\./,
+    /^a is draining: it finishes its current work and gets no new work while another member can take it\. `muster uncordon a --url \S+` undoes that\./,
   ],
-  ['cordon', /^a gets no new work, even after a restart\./],
+  ['cordon', /^a gets no new work while another member can take it, even after a restart\./],
   ['uncordon', /^a is uncordoned: it gets work again/],
 ])('%s orders that of the coordinator, with reason and name, and says what it means', async (order, says) => {
   const { url, asked } = await coordinator(result(true));

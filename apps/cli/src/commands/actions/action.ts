@@ -73,12 +73,14 @@ function sentence(
   const back = `\`${uncordon}\` undoes that.`;
   switch (action) {
     case 'cordon':
-      return changed ? `${node} gets no new work, even after a restart. ${back}` : `${node} was already cordoned.`;
+      return changed
+        ? `${node} gets no new work while another member can take it, even after a restart. ${back}`
+        : `${node} was already cordoned.`;
     case 'uncordon':
       return describeUncordon(node, changed, member);
     case 'drain':
       return changed
-        ? `${node} is draining: it finishes its current work and gets no new work. ${back}`
+        ? `${node} is draining: it finishes its current work and gets no new work while another member can take it. ${back}`
         : `${node} was already draining.`;
     case 'adopt': {
       const environment = environmentIn(member.tags);

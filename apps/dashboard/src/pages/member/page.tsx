@@ -1,6 +1,7 @@
 /** The page of one member: the reason for its status, what would change it, and what to do. */
 import type { MemberStatusView, Why } from '@muster/contracts';
 import { briefly, formatCount, stateOf, titleOf, whatToDo, whatWouldChange } from '@muster/explain';
+import { isInRotation } from '@muster/membership';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { useEachSecond, useIsKnown, useMember, useMembers, useTakers } from '../../data/hooks.js';
@@ -112,6 +113,8 @@ function Others({ member }: { readonly member: Member }): ReactNode {
   const { service, nodeId } = member;
   const own = members.filter((one) => one.service === service && one.nodeId !== nodeId);
   const others = own.filter((one) => takers.has(one.nodeId)).length;
+  if (takers.has(nodeId) && !isInRotation(member))
+    return `It still takes requests, because no member of ${service} is in a better state.`;
   if (takers.has(nodeId) && others > 0)
     return `${formatCount(others, 'other member')} of ${service} ${takes(others)} requests, too.`;
   if (takers.has(nodeId)) return `It is the only member of ${service} that takes requests.`;
