@@ -8,6 +8,9 @@ let server: TestServer;
 let browser: Browser;
 let members: Record<string, Service>;
 
+/** Each member here is the only one of its service. */
+const STILL = ', but takes requests because no other member can.';
+
 const marksOf = async (nodeId: string): Promise<string[]> =>
   (JSON.parse(await server.read(`/cluster/members/${nodeId}`)) as MemberStatusView).marks;
 const order = (nodeId: string, action: string, reason = ''): Promise<Response> =>
@@ -51,10 +54,10 @@ const loseAnswer = (page: Page, path: string): Promise<unknown> =>
     await click(page, 'Drain');
     await page.getByText('Drain alpha and beta?').waitFor();
     await page.keyboard.press('Enter');
-    await says(page, 'alpha is cordoned and drained. beta is drained.');
+    await says(page, `alpha is cordoned and drained${STILL} beta is drained${STILL}`);
     expect(await seriousFindings(page)).toEqual([]);
     await click(page, 'Undo');
-    await says(page, 'alpha is cordoned. beta takes requests.');
+    await says(page, `alpha is cordoned${STILL} beta takes requests.`);
     expect([await marksOf('alpha'), await marksOf('beta')]).toEqual([['cordoned'], []]);
     const { marked } = JSON.parse(await server.read('/cluster/members/alpha/why')) as Why;
     expect(marked).toMatchObject([{ mark: 'cordoned', reason: expect.stringContaining('bad disk') }]);
@@ -62,7 +65,7 @@ const loseAnswer = (page: Page, path: string): Promise<unknown> =>
     await click(page, 'Send requests again');
     await says(page, 'alpha and beta take requests.');
     await click(page, 'Undo');
-    await says(page, /^alpha is cordoned\.$/);
+    await says(page, new RegExp(`^alpha is cordoned${STILL}$`));
     expect(await marksOf('beta')).toEqual([]);
   });
 
@@ -70,19 +73,19 @@ const loseAnswer = (page: Page, path: string): Promise<unknown> =>
     const page = await visit('members/beta');
     await loseAnswer(page, '**/drain');
     await give(page, 'Drain');
-    await says(page, 'beta is drained. Undo');
+    await says(page, `beta is drained${STILL} Undo`);
     expect(await page.getByRole('alert').innerText()).toMatch(/^No answer came, so it may have been done to beta/);
     await give(page, 'Cordon');
-    await says(page, 'beta is cordoned and drained.');
+    await says(page, `beta is cordoned and drained${STILL}`);
     await click(page, 'Undo');
-    await says(page, /^beta is drained\.$/);
+    await says(page, new RegExp(`^beta is drained${STILL}$`));
     expect(await marksOf('beta')).toEqual(['draining']);
   });
 
   test('the result follows a restart and a death, a dead member can be cordoned, and a refusal names its member', async () => {
     const page = await visit('members/gamma');
     await give(page, 'Drain');
-    await says(page, 'gamma is drained. Undo');
+    await says(page, `gamma is drained${STILL} Undo`);
     await members['gamma']?.stop();
     const again = await server.join('gamma');
     await says(page, /^gamma takes requests\.$/);

@@ -13,7 +13,7 @@ test('refusals are reported for a service that has left or has a route, and not 
     { to: 'muster://left', n: 2, failures: { streak: 2, streakMs: 6000, lastMs: 1000 } },
     { to: 'muster://routed' },
   ]);
-  tally.update([{ service: 'left', status: 'JOINING' }]);
+  tally.update([{ nodeId: 'a', service: 'left', status: 'JOINING' }]);
   expect(tally.reports(7000)).toMatchObject([{ to: 'muster://routed' }]);
   expect(tally.reports(200_000)).toEqual([]);
 });
