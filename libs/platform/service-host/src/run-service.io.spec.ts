@@ -5,6 +5,8 @@ import { Module } from '@nestjs/common';
 import { z } from 'zod';
 import { type ProcessPort, runService } from './run-service.js';
 import type { ServiceHost } from './service-host.js';
+import type { FrontHandlers } from './start-service.js';
+import { letFinish } from './stop-deadlines.js';
 
 const schema = z.strictObject({ node: sections.node, log: sections.log, http: httpSection(0) });
 
@@ -44,6 +46,7 @@ async function run(
   env: Record<string, string> = {},
   build: (host: ServiceHost) => unknown = () => undefined,
   startGraceMs = START_GRACE_MS,
+  handlers: FrontHandlers = {},
 ) {
   const at = new WatchedProcess();
   const running = runService(
@@ -51,6 +54,7 @@ async function run(
       env: { MUSTER_HTTP_HOST: '127.0.0.1', MUSTER_LOG_LEVEL: 'silent', ...env },
       service: 'probe',
       schema,
+      front: () => handlers,
       build: async (_, host) => {
         await build(host);
         return EmptyModule;
@@ -105,6 +109,21 @@ test('a SIGTERM that comes from both systemd and a parent counts once', async ()
   at.raise('SIGTERM');
   await expect(at.exited).resolves.toBe(0);
 });
+
+test('a request with a deadline of its own outlasts the 10 s of a shutdown', async () => {
+  let [url, hasExited] = ['', false];
+  const { at, running } = await run({}, ({ httpUrl }) => (url = httpUrl), START_GRACE_MS, {
+    raw: (_, response) => {
+      letFinish(response, (stopMs) => stopMs + 600_000);
+      at.raise('SIGTERM');
+      setTimeout(() => response.end(hasExited ? 'too late' : 'in time'), 11_000);
+      return true;
+    },
+  });
+  await running;
+  const exited = at.exited.finally(() => (hasExited = true));
+  expect([await (await fetch(`${url}/export`)).text(), await exited]).toEqual(['in time', 0]);
+}, 60_000);
 
 test('a wrong configuration: one line per problem, 78', async () => {
   const { at, running } = await run({ MUSTER_HTTP_PORT: 'http', MUSTER_NODE_ZONES: 'a' });

@@ -238,6 +238,8 @@ async function createApp(
   const adapter = new FastifyAdapter({
     bodyLimit: BODY_BYTES_MAX,
     return503OnClosing: false,
+    // Fastify would give up on the hook `preClose` after 10 s, which may wait longer for requests.
+    pluginTimeout: 0,
     // Handlers check their input with zod. Without compilers of ours, Fastify would load its own at every start.
     schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
     // The longest name of a member has 128 letters, each of which a client may percent-encode.
