@@ -11,7 +11,7 @@ const PROGRAM = `require('node:http').createServer((request, response) => {
 }).listen(process.env.PORT, process.env.BIND ?? '127.0.0.1');`;
 
 /** Only Linux has a second loopback address without set-up. */
-const testOnLinux = process.platform === 'linux' ? test : test.skip;
+const onLinux = process.platform === 'linux' ? describe : describe.skip;
 
 let server: TestServer;
 beforeAll(async () => {
@@ -61,17 +61,19 @@ test(
   4 * WAIT_MS,
 );
 
-testOnLinux(
-  'a member that listens at one address of its machine, and announces another, gets no requests',
-  async () => {
-    const port = await freePort();
-    await join('stock', port);
-    const env = { PORT: String(port), BIND: '127.0.0.2', MUSTER_NODE_ADVERTISE_HOST: '127.0.0.1' };
-    await server.join('elsewhere', env, PROGRAM);
-    expect(await server.read('/cluster/members/elsewhere')).toContain('"answeredBy":{"nodeId":"stock"');
-  },
-  2 * WAIT_MS,
-);
+onLinux('on a machine with two addresses', () => {
+  test(
+    'a member that listens at one, and announces the other, gets no requests',
+    async () => {
+      const port = await freePort();
+      await join('stock', port);
+      const env = { PORT: String(port), BIND: '127.0.0.2', MUSTER_NODE_ADVERTISE_HOST: '127.0.0.1' };
+      await server.join('elsewhere', env, PROGRAM);
+      expect(await server.read('/cluster/members/elsewhere')).toContain('"answeredBy":{"nodeId":"stock"');
+    },
+    2 * WAIT_MS,
+  );
+});
 
 test(
   'a member is reached at its published port',
