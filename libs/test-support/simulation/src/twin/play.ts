@@ -41,7 +41,7 @@ export interface PlayedByMuster extends Played {
 }
 
 /** The places of a gateway with 512 MiB. */
-const PLACES = 8000;
+const PLACES = 7000;
 /** Longer than any deadline, and than any reader stalls. */
 const SETTLE_MS = 61_000;
 /** Members have joined when the first request comes. */

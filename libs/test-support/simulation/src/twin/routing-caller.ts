@@ -73,8 +73,9 @@ export class RoutingCaller implements Caller {
 
   /** Everything that the cores still hold for requests. */
   get heldCount(): number {
+    const placeCount = [...this.services.keys()].reduce((sum, name) => sum + this.places.heldBy(name), 0);
     const states = [...this.services.values()].flatMap(({ router }) => router.routingStates(this.nowMs));
-    return this.places.count + (this.waiting.isEmpty ? 0 : 1) + states.reduce((sum, { inflight }) => sum + inflight, 0);
+    return placeCount + (this.waiting.isEmpty ? 0 : 1) + states.reduce((sum, { inflight }) => sum + inflight, 0);
   }
 
   update(): void {
