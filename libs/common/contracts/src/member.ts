@@ -40,6 +40,8 @@ export const failingSchema = z.object({
   cause: z.string().min(1).max(32),
   /** For people, with names and figures, as of the time of the mark: `it fails the check database: refused`. */
   detail: z.string().max(512),
+  /** With the cause `errors`: the status from 400 to 499 with which it refuses what its peers serve. */
+  refusedStatus: z.int().min(400).max(499).optional(),
   /** The member does hardly any of its job, or none. History counts it as down. */
   isTotal: z.boolean(),
   /** The member gets no requests while another member can take them. */

@@ -59,7 +59,9 @@ function errorsOf(evidence: ServingEvidence): Fault | null {
   if (seen === undefined) return null;
   const wasTotal = before?.cause === 'errors' && before.isTotal;
   const isTotal = shareOf(seen) >= (wasTotal ? TOTAL_SHARE.until : TOTAL_SHARE.from);
-  return { cause: 'errors', detail: formatErrors(seen, seen.peers), isTotal, isOut: false };
+  const { status = 500 } = seen;
+  const refusal = status >= 400 && status < 500 && { refusedStatus: status };
+  return { cause: 'errors', detail: formatErrors(seen, seen.peers), ...refusal, isTotal, isOut: false };
 }
 
 /** A single gateway may be wrong, so without a majority the member's own results decide. */

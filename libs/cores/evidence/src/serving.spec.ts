@@ -156,6 +156,16 @@ test.each([
   expect(marked(world)).toEqual([]);
 });
 
+test.each([
+  [401, 401],
+  [503, undefined],
+])('a mark for answers with %d has the refused status %s', (status, refusedStatus) => {
+  const world = cluster();
+  say(world, 'n5', { faulted: [report({ status })] });
+  until(world, 'n1', 'DEGRADED', 5000);
+  expect(markOf(world, 'n1')?.refusedStatus).toBe(refusedStatus);
+});
+
 test('one lying gateway of two marks nobody who counts its results, and takes nobody out', () => {
   const world = cluster(2);
   serve(world, 5, () => [25, 0]);

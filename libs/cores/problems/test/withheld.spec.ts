@@ -144,7 +144,14 @@ describe('a member that refuses what its peers serve', () => {
     const detail = 'it answered 100% of 12 requests with 401 in the last 3 s; the other one 0%';
     shop.amend('orders-2', {
       status: 'DEGRADED',
-      failing: { cause: 'errors', detail, isTotal: true, isOut: false, sinceUnixMs: shop.nowUnixMs },
+      failing: {
+        cause: 'errors',
+        detail,
+        refusedStatus: 401,
+        isTotal: true,
+        isOut: false,
+        sinceUnixMs: shop.nowUnixMs,
+      },
     });
   };
 

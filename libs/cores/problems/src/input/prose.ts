@@ -21,10 +21,6 @@ export const wasRestarted = ({ reason }: Watched): boolean => !reason.startsWith
 /** Returns the member's last words, which are the error with which its process ended, or else an empty string. */
 export const readLastWords = ({ reason }: Watched): string => lastWordsIn(reason);
 
-/** Returns the 4xx status for which gateways avoid the member, because its peers serve what it refuses. */
-export const readRefusedStatus = ({ failing }: Watched): string | undefined =>
-  failing?.cause === 'errors' ? /^it answered [^;]* with (4\d\d) /.exec(failing.detail)?.[1] : undefined;
-
 /** Returns the name of the health check that the member fails. Returns undefined for a member that is down. */
 export const readFailedCheck = ({ failing, status }: Watched): string | undefined =>
   failing?.cause === 'check' && status !== 'DOWN' ? failedCheckIn(failing.detail) : undefined;

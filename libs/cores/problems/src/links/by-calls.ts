@@ -4,7 +4,7 @@
  */
 import { FAILURES_MIN, sumBy, type Target } from '@muster/reports';
 import { isOwnFault } from '../input/errors.js';
-import { isUnseenHang, readRefusedStatus } from '../input/prose.js';
+import { isUnseenHang } from '../input/prose.js';
 import { countRecentFailures, countSlowCalls } from '../symptoms/of-calls.js';
 import type { WorkSymptom } from '../symptoms/loss.js';
 import { type CallsSymptom, filterByKind } from '../symptoms/symptom.js';
@@ -49,7 +49,9 @@ function linkSlowMembers(graph: Graph): void {
 
 /** A guard that cannot reach the server that it asks often refuses the request, so that server explains the refusals. */
 function linkRefusingMembers(graph: Graph): void {
-  for (const marked of graph.listUnlinked('member').filter(({ member }) => readRefusedStatus(member) !== undefined)) {
+  for (const marked of graph
+    .listUnlinked('member')
+    .filter(({ member }) => member.failing?.refusedStatus !== undefined)) {
     const failing = graph
       .listMemberCalls(marked.member.nodeId)
       .filter(({ symptom, calls }) => symptom.isFailing && !calls.isBackground && countRecentFailures(calls) > 0);

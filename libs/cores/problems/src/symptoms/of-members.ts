@@ -11,7 +11,7 @@ import {
   WINDOW_MS,
 } from '@muster/reports';
 import { type Facts, findLatest, convertToUnixMs, getFreshReport, isDealtWith, type Watched } from '../input/facts.js';
-import { isBack, isScoredForFailures, readLastWords, readLossKind, readRefusedStatus } from '../input/prose.js';
+import { isBack, isScoredForFailures, readLastWords, readLossKind } from '../input/prose.js';
 import { isExcused } from '../topology/members.js';
 import { compareReleases, listRollouts } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
@@ -69,7 +69,7 @@ function judgeMark(
   // A mark for errors is ignored, because the failing routes get symptoms of their own. A member that refuses what its
   // peers serve has no failing route. Its mark must last, because gateways take it back if the refusals move on.
   if (cause === 'errors')
-    return readRefusedStatus(member) === undefined
+    return member.failing?.refusedStatus === undefined
       ? undefined
       : { condition: 'marked', isMaterial: markedForMs >= WINDOW_MS, sinceUnixMs };
   // Being marked as failing opens no problem if the member is still starting, or has been slow only briefly. Both

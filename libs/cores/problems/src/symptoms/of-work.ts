@@ -36,7 +36,7 @@ import {
 } from '@muster/reports';
 import { hasWaited, isBug } from '../input/errors.js';
 import { type Facts, getFreshReport, buildConsumerGroupKey, convertToUnixMs, type Watched } from '../input/facts.js';
-import { isUnseenHang, readRefusedStatus } from '../input/prose.js';
+import { isUnseenHang } from '../input/prose.js';
 import { isAnswering, isPeer } from '../topology/members.js';
 import { findSharedRollout } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
@@ -85,7 +85,7 @@ const compareByFailures = ({ failures: a }: MemberRoute, { failures: b }: Member
 
 /** A mark for refusals does not count, because the member fails no route. It has a symptom of its own. */
 const isMarkedForErrors = (member: Watched): boolean =>
-  member.failing?.cause === 'errors' && member.status !== 'JOINING' && readRefusedStatus(member) === undefined;
+  member.failing?.cause === 'errors' && member.status !== 'JOINING' && member.failing.refusedStatus === undefined;
 
 /** Counts the requests and the failed requests of the members in about the last 10 s, or in a shorter given time. */
 export function tallyRequests(members: readonly Watched[], facts: Facts, withinMs = Infinity): Tally {

@@ -6,7 +6,6 @@ import { findLargestGroup, isConnections, isInTotals, findCommonestFailure } fro
 import type { Victim } from '../incidents/incidents.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
 import { truncate, TITLE_LENGTH_MAX } from '../input/limits.js';
-import { readRefusedStatus } from '../input/prose.js';
 import { isCause } from '../links/graph.js';
 import { findPresentShare } from '../severity/harm.js';
 import { losesWrites } from '../symptoms/loss.js';
@@ -108,8 +107,8 @@ function formatLostMembers(victim: Victim): string | undefined {
   if (hasCrashedOnCause(victim)) return `${formatCount(filterByKind('crash', symptoms).length, 'member')} crashed`;
   if (ofMembers.some(({ member }) => member.failing?.cause === 'check'))
     return formatMembers(ofMembers.length, 'fails a health check', 'fail a health check');
-  const refusing = ofMembers.find(({ member }) => readRefusedStatus(member) !== undefined)?.member;
-  if (refusing !== undefined) return `${refusing.nodeId} returns ${readRefusedStatus(refusing)}`;
+  const refusing = ofMembers.find(({ member }) => member.failing?.refusedStatus !== undefined)?.member;
+  if (refusing !== undefined) return `${refusing.nodeId} returns ${refusing.failing?.refusedStatus}`;
   const memberCount = listMembersWithSymptoms(ofMembers).length;
   if (link.to.kind === 'zone' && link.to.isCutOff)
     return formatMembers(memberCount, 'sends no heartbeats', 'send no heartbeats');

@@ -20,7 +20,7 @@ import {
 } from '@muster/report-texts';
 import { formatNearLimit, formatPod, sumBy } from '@muster/reports';
 import { type Facts, convertToUnixMs, type Watched } from '../input/facts.js';
-import { readLastWords, readLossKind, readRefusedStatus, wasRestarted } from '../input/prose.js';
+import { readLastWords, readLossKind, wasRestarted } from '../input/prose.js';
 import type { CauseOf, MemberKind } from '../links/cause.js';
 import type { LimitSymptom } from '../symptoms/symptom.js';
 import { COORDINATOR } from '../topology/topology.js';
@@ -174,8 +174,8 @@ const VERBS_BY_MARK: Readonly<Record<string, Verbs>> = {
 export const wordMarked: Wording<'marked'> = (cause, { facts }) => {
   const { members, example } = findConcerned(cause, facts);
   const { cause: mark = '', detail = '' } = example.failing ?? {};
-  const status = readRefusedStatus(example);
-  if (status !== undefined && members.every((member) => readRefusedStatus(member) === status))
+  const status = example.failing?.refusedStatus;
+  if (status !== undefined && members.every((member) => member.failing?.refusedStatus === status))
     return {
       title: formatMembersTitle(cause.service, members, [
         `returns ${status} where its peers succeed`,
