@@ -4,9 +4,11 @@ import { exclusionGroupsOf, plain } from '@muster/explain';
 import { distinctMixtures, formatMixture, mixturesOf } from '@muster/membership';
 import type { Finding } from './finding.js';
 
+const TOPICS: Readonly<Record<string, string>> = { environment: 'environments', address: 'addresses' };
+
 export function ofMixtures(members: readonly MemberStatusView[], service?: string): Finding[] {
   const exclusions = exclusionGroupsOf(members, service).map(({ cause, text, remedy }): Finding => ({
-    topic: cause === 'environment' ? 'environments' : 'access',
+    topic: TOPICS[cause] ?? 'access',
     state: 'wrong',
     text,
     remedy,

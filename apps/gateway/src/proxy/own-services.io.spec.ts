@@ -102,6 +102,14 @@ describe('a tag opens a service', () => {
     });
   });
 
+  test('and the refusal of a service whose members are excluded says so', async () => {
+    const excluded = { cause: 'address', detail: 'it leads elsewhere' };
+    const proxy = await proxyTo([at('a', await upstream(says('x')), { excluded })], {}, { callers: byName });
+    expect(await bodyOf(proxy.ask('/svc/shop/', ASKED_BY_ADA))).toMatchObject({
+      message: expect.stringContaining('excludes all members'),
+    });
+  });
+
   test('unless a route says otherwise', async () => {
     const one = await upstream(says('x'));
     const routes = [{ ...SHOP, prefix: '/svc/shop/open' }];

@@ -6,6 +6,7 @@ import type { Route } from '../routes/route.js';
 import { EXPOSE_TAG } from './exposure.js';
 import type { Shortage } from './gate.js';
 import { RESPONSE_HEADERS_MAX } from './pools.js';
+import type { WhyClosed } from './service-routers.js';
 
 /** How long the rest of a body that is too large is read, so that the client sees why it is refused. Milliseconds. */
 const REST_MS = 2000;
@@ -43,16 +44,16 @@ export function nobody(route: Route, triedCount: number, lastFault: string): Err
 }
 
 /** Only for authenticated callers, because it reveals which services exist. */
-export function closedService(service: string, why: 'no-member' | 'no-tag' | 'no-tag-or-token'): ErrorBody {
-  const token = why === 'no-tag' ? '' : ' and a token for their agent';
-  return {
-    statusCode: 404,
-    code: 'SERVICE_CLOSED',
-    message:
-      why === 'no-member'
-        ? `no member of a service '${service}' with an HTTP address is known here: its agent needs the option httpUrl, and one that was just started joins within seconds; GET /cluster/status lists the members`
-        : `no member opens the service '${service}' here: give its members the tag ${EXPOSE_TAG}=true${token}, or write a route to it into gateway.routesFile`,
+export function closedService(service: string, why: WhyClosed): ErrorBody {
+  const untagged = (token: string): string =>
+    `no member opens the service '${service}' here: give its members the tag ${EXPOSE_TAG}=true${token}, or write a route to it into gateway.routesFile`;
+  const messages: Record<WhyClosed, string> = {
+    'no-member': `no member of a service '${service}' with an HTTP address is known here: its agent needs the option httpUrl, and one that was just started joins within seconds; GET /cluster/status lists the members`,
+    excluded: `Muster excludes all members of the service '${service}' that have an HTTP address: GET /cluster/status says why, in their field excluded`,
+    'no-tag': untagged(''),
+    'no-tag-or-token': untagged(' and a token for their agent'),
   };
+  return { statusCode: 404, code: 'SERVICE_CLOSED', message: messages[why] };
 }
 
 export const bodyTooLarge = (bytesMax: number): ErrorBody => ({

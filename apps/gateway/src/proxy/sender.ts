@@ -28,7 +28,7 @@ import { type PoolLimits, Pools } from './pools.js';
 import type { ProxyMetrics } from './proxy-metrics.js';
 import { type OnReachability, reachabilityOf } from './reachability.js';
 import { RequestBody } from './request-body.js';
-import { type Reachable, type ServiceReport, ServiceRouters } from './service-routers.js';
+import { type Reachable, type ServiceReport, ServiceRouters, type WhyClosed } from './service-routers.js';
 
 export interface SenderLimits extends PoolLimits {
   readonly bodyTimeoutMs: number;
@@ -104,7 +104,7 @@ export class Sender {
     return this.routers.isOpen(service);
   }
 
-  whyClosed(service: string): ReturnType<ServiceRouters['whyClosed']> {
+  whyClosed(service: string): WhyClosed {
     return this.routers.whyClosed(service);
   }
 

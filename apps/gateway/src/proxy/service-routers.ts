@@ -4,6 +4,7 @@ import { type Finding, RetryBudget, Router, ROUTING_DEFAULTS, Selection, type Ro
 import type { Route } from '../routes/route.js';
 import { hasTag, isOpenedByTag } from './exposure.js';
 
+export type WhyClosed = 'no-member' | 'excluded' | 'no-tag' | 'no-tag-or-token';
 export type Reachable = MemberStatusView & { readonly httpUrl: string };
 
 export interface ServiceRoute {
@@ -28,6 +29,8 @@ export class ServiceRouters {
   private readonly routes = new Map<string, ServiceRoute>();
   private members = new Map<string, Reachable>();
   private byService = new Map<string, Reachable[]>();
+  /** The services that have an excluded member with an HTTP address. */
+  private withExcluded: ReadonlySet<string> = new Set();
   /** For the current view, by route. */
   private selections = new WeakMap<Route, Selection>();
   private braked: ReadonlySet<string> = new Set();
@@ -44,6 +47,8 @@ export class ServiceRouters {
     const reachable = members.filter(isReachable);
     this.members = new Map(reachable.map((member) => [member.nodeId, member]));
     this.byService = Map.groupBy(reachable, ({ service }) => service);
+    const excluded = members.filter((member) => member.excluded !== undefined && member.httpUrl !== null);
+    this.withExcluded = new Set(excluded.map(({ service }) => service));
     this.braked = braked;
     this.selections = new WeakMap();
     for (const [service, route] of this.routes) this.fill(service, route);
@@ -76,8 +81,8 @@ export class ServiceRouters {
   }
 
   /** Why no tag exposes the service. */
-  whyClosed(service: string): 'no-member' | 'no-tag' | 'no-tag-or-token' {
-    if (!this.byService.has(service)) return 'no-member';
+  whyClosed(service: string): WhyClosed {
+    if (!this.byService.has(service)) return this.withExcluded.has(service) ? 'excluded' : 'no-member';
     return this.isLocal ? 'no-tag' : 'no-tag-or-token';
   }
 
