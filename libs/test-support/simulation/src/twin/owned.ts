@@ -11,6 +11,8 @@ interface Spell {
 }
 
 const DUE_SECONDS = 30;
+/** The message may come earlier, while a member that is DOWN still has a process. */
+const EARLY_SECONDS = 30;
 /** A message waits this long for others that it can go with. */
 const WAIT_MS = 5000;
 
@@ -39,7 +41,7 @@ export function checkOwned({ muster: { seconds } }: Comparison): string | null {
   const other = during.find(({ problem }) => !blamesMuster(problem) && problem.key === `service/${spell.service}`);
   if (other !== undefined) return `while Muster keeps ${spell.service} out, a message says: ${other.problem.title}`;
   const own = opened.filter(
-    ({ second, problem }) => second >= spell.from && second < spell.until && blamesMuster(problem),
+    ({ second, problem }) => second < spell.until && second >= spell.from - EARLY_SECONDS && blamesMuster(problem),
   );
   return own.length === 1
     ? null
