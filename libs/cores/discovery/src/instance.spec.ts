@@ -103,3 +103,8 @@ test('a member that has never passed its checks does not pass, even as the only 
   const checked = {} as NonNullable<MemberStatusView['checked']>;
   expect(reported([scored('new', { status: 'JOINING', failing, checked })])).toEqual({ new: ['critical', 100] });
 });
+
+test('a registration in maintenance does not pass, even as the only one', () => {
+  const checked = {} as NonNullable<MemberStatusView['checked']>;
+  expect(reported([scored('only', { marks: ['cordoned'], checked })])).toEqual({ only: ['critical', 100] });
+});

@@ -37,7 +37,7 @@ export function instancesOf(
   const takers = new Set(takersOf(members, brakes));
   const braked = new Set(brakes.flatMap(({ nodeIds }) => nodeIds));
   const healthOf = (member: MemberStatusView): Health => {
-    if (takers.has(member) && !awaitsFirstCheck(member)) return 'passing';
+    if (takers.has(member) && !isCriticalByRegistration(member)) return 'passing';
     return tierOf(member, braked.has(member.nodeId)) === 'braked' ? 'warning' : 'critical';
   };
   return members
@@ -51,9 +51,12 @@ export function instancesOf(
     }));
 }
 
-/** Consul's clients rely on a registration being critical until its check has passed: nothing shows yet that it runs. */
-const awaitsFirstCheck = ({ checked, status, failing }: MemberStatusView): boolean =>
-  checked !== undefined && status === 'JOINING' && failing?.isOut === true;
+/**
+ * A registration is critical until its check has passed once, and in maintenance, even if it is the last resort of its
+ * service. Consul's clients rely on that.
+ */
+const isCriticalByRegistration = ({ checked, status, failing, marks }: MemberStatusView): boolean =>
+  checked !== undefined && ((status === 'JOINING' && failing?.isOut === true) || marks.includes('cordoned'));
 
 /** As URLs are in the contract: `http` or `https`, a host, maybe a port and a path. */
 const URL_PARTS = /^(https?):\/\/(?:[^/?#@]*@)?(?:\[([^\]]+)\]|([^:/?#]+))(?::(\d+))?/i;
