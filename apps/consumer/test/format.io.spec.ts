@@ -34,7 +34,6 @@ test('each migration belongs to a format', async () => {
       { name: 'LogLookups1767100000000' },
       { name: 'DatabaseId1767200000000' },
       { name: 'BlockSummaries1767300000000' },
-      // It adds an optional column, which earlier releases ignore.
       { name: 'MemberStanding1767400000000' },
     ],
   ]);
