@@ -13,7 +13,7 @@ const MADE = [
 ];
 const BUS_CODES = /export type BusErrorCode = ([^;]+);/;
 /** System and library codes, which Muster only reads. */
-const FOREIGN = /^E[A-Z]+$|^ERR_|^UND_ERR|^FST_|^SQLITE_|^(?:CLUSTERDOWN|READONLY)$/;
+const FOREIGN = /^E[A-Z]+$|^EAI_|^ERR_|^UND_ERR|^FST_|^SQLITE_|^(?:CLUSTERDOWN|READONLY)$/;
 /** This file only gives the names that Kafka's protocol has for its own error numbers. */
 const KAFKA_CODES = join(root, 'libs', 'sdk', 'agent', 'src', 'observe', 'kafka-refusals.ts');
 
