@@ -58,12 +58,12 @@ export class Outliers {
   /** The members to leave out of one choice. One that serves a part of its requests stays while the others are full. */
   avoid({ route, nowMs, isBound, isThereRoom }: Avoidance, random: Random): ReadonlySet<string> {
     const point = drawFraction(random);
-    const avoided = this.eligible(route, nowMs).filter(({ verdicts }) =>
-      verdicts.isPaused(nowMs) ? true : !isBound && verdicts.share(nowMs) <= point,
+    const avoided = this.eligible(route, nowMs).filter(
+      ({ verdicts }) => verdicts.isPaused(nowMs) || (!isBound && verdicts.share(nowMs) <= point),
     );
     if (avoided.length === 0) return NOBODY;
     const all = idsOf(avoided);
-    return isThereRoom(all) ? all : idsOf(avoided.filter(({ isOutright }) => isOutright));
+    return isThereRoom(all) ? all : idsOf(avoided.filter(({ isRefusingMost }) => isRefusingMost));
   }
 
   /** The members that are paused on some route. */

@@ -61,7 +61,7 @@ export class RefusalWatch implements Standard {
     this.verdicts = new ErrorWatch(emptyTally(), route.results, config, this);
   }
 
-  get isOutright(): boolean {
+  get isRefusingMost(): boolean {
     return this.recentShare >= 0.5;
   }
 
