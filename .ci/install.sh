@@ -49,6 +49,8 @@ has mvn || packages+=(maven)
 if ! has java || [ "$(java_major)" -lt "$JAVA_MAJOR_MIN" ]; then packages+=(default-jre-headless); fi
 has git || packages+=(git)
 has curl || packages+=(curl)
+# The test of silent name servers makes a network of its own.
+has ip || packages+=(iproute2)
 # Disks that fail are made by a small library that is compiled for the test.
 has cc || packages+=(gcc libc6-dev)
 has promtool || packages+=(prometheus)
