@@ -21,7 +21,7 @@ const database = z.strictObject({
     })
     .optional()
     .meta({
-      doc: 'Where records are stored: a PostgreSQL server (`postgres://host1,host2/name` tries several), or `pglite://<folder>` for a database inside this process (one machine, one consumer; a power cut may cost what it holds).',
+      doc: 'Where records are stored: a PostgreSQL server (`postgres://host1,host2/name` tries several), or `pglite://<folder>` for a database inside this process (one machine, one consumer).',
       env: 'DATABASE_URL',
       defaultDoc: '`pglite://<node.dataDir>/pglite`',
     }),

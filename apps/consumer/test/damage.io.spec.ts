@@ -1,4 +1,4 @@
-/** Files of the embedded database as a power cut may leave them: the engine does not sync. */
+/** Files of the embedded database as a failing disk may leave them. */
 import { closeSync, existsSync, openSync, readdirSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Logger, LOGS_TOPIC } from '@muster/contracts';

@@ -1,7 +1,7 @@
 /**
  * Distinguishes a damaged embedded database from one that cannot be opened right now, and moves the former aside.
  *
- * The engine does not sync to disk, so a power cut may leave inconsistent files. The engine reports that only in its
+ * A failing disk or an incomplete copy may leave inconsistent files. The engine reports that only in its
  * log, so a child process reopens the folder to capture the log. A folder is abandoned only if the engine finds its
  * content corrupt, never for a problem that time, disk space, permissions or another release can fix.
  */

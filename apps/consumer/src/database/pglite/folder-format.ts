@@ -24,12 +24,14 @@ export function refuseOtherFormat(folder: string, own = KEPT_TABLE): void {
   refuseNewer(`the database in ${folder}`, formatIn(folder), own);
 }
 
+export const hasNotedFormat = (folder: string): boolean => textIn(folder, FORMAT_FILE) !== null;
+
 /** To be called before the tables are changed. */
 export function noteFormat(folder: string, own = OWN): void {
   const next = raised(formatIn(folder), own);
   if (next === null) return;
   const file = join(folder, FORMAT_FILE);
-  writeFileSync(`${file}.new`, `${next.format} ${next.readableFrom}\n`);
+  writeFileSync(`${file}.new`, `${next.format} ${next.readableFrom}\n`, { flush: true });
   renameSync(`${file}.new`, file);
 }
 

@@ -9,7 +9,7 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
@@ -18,7 +18,8 @@ import { withinMs } from '@muster/base';
 import { AppError } from '@muster/service-host';
 import { diagnose, setAside } from './damage.js';
 import { type DirectoryLock, lockDirectory } from './directory-lock.js';
-import { noteFormat, refuseOtherFormat } from './folder-format.js';
+import { hasNotedFormat, noteFormat, refuseOtherFormat } from './folder-format.js';
+import { SYNCING_SETTINGS, SyncingFiles, syncPath, syncTree } from './syncing-files.js';
 
 export interface Engine {
   readonly pglite: PGlite;
@@ -32,6 +33,8 @@ export interface EngineOptions {
   readonly damage?: string | null;
   /** Called when a damaged folder was moved aside. */
   readonly onDamaged?: (facts: { readonly reason: string; readonly keptIn: string }) => void;
+  /** Brings an open file to the disk. Default `fsyncSync`. */
+  readonly syncFile?: (descriptor: number) => void;
 }
 
 /** Memory settings for a single client. They reduce the process from 450 MB (PostgreSQL's defaults) to 250 MB. */
@@ -58,13 +61,13 @@ export async function openEngine(folder: string, options: EngineOptions = {}): P
   try {
     const damage = options.damage ?? missingPart(folder);
     if (damage !== null && existsSync(folder)) giveUp(damage);
-    const pglite = await create(folder, options.signal).catch(async (error: unknown) => {
+    const pglite = await create(folder, options).catch(async (error: unknown) => {
       options.signal?.throwIfAborted();
       const { isDamaged, reason } = await diagnose(folder, engineModule(), options.signal);
       if (!isDamaged)
         throw reason === '' ? error : new Error(`the embedded database says: ${reason}`, { cause: error });
       giveUp(reason);
-      return create(folder, options.signal);
+      return create(folder, options);
     });
     return { pglite, close: () => closeBoth(pglite, lock) };
   } catch (error) {
@@ -77,15 +80,21 @@ export async function openEngine(folder: string, options: EngineOptions = {}): P
 const missingPart = (folder: string): string | null =>
   existsSync(join(folder, 'global')) && !existsSync(join(folder, 'PG_VERSION')) ? 'PG_VERSION is missing' : null;
 
-async function create(folder: string, signal?: AbortSignal): Promise<PGlite> {
+async function create(folder: string, { signal, syncFile }: EngineOptions): Promise<PGlite> {
   if (!existsSync(join(folder, 'PG_VERSION'))) await prepare(folder, signal);
+  // `muster up` copies a prepared folder into place, and PostgreSQL syncs only the files that it changes.
+  else if (!hasNotedFormat(folder)) await syncTree(folder);
   for (const flag of V8_FLAGS) setFlagsFromString(flag);
   const { PGlite: Engine } = await import('@electric-sql/pglite');
   signal?.throwIfAborted();
   noteFormat(folder);
   return Engine.create({
     dataDir: folder,
-    startParams: [...Engine.defaultStartParams, ...SMALL_MEMORY.flatMap((setting) => ['-c', setting])],
+    fs: new SyncingFiles(folder, syncFile),
+    startParams: [
+      ...Engine.defaultStartParams,
+      ...[...SMALL_MEMORY, ...SYNCING_SETTINGS].flatMap((setting) => ['-c', setting]),
+    ],
   });
 }
 
@@ -119,5 +128,7 @@ async function prepare(folder: string, signal?: AbortSignal): Promise<void> {
       { statusCode: 503, cause },
     );
   }
+  await syncTree(part);
   await rename(part, folder);
+  await syncPath(dirname(folder));
 }

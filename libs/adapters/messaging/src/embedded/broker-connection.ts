@@ -31,7 +31,7 @@ export class BrokerConnection {
     private readonly onClosed: (connection: BrokerConnection) => void,
   ) {
     socket.on('data', (chunk) => this.#onData(chunk));
-    socket.on('drain', () => this.#guarded(() => this.#serveBacklog()));
+    socket.on('drain', () => this.guarded(() => this.#serveBacklog()));
     socket.on('error', (error) =>
       settings.logger.debug({ clientId: this.clientId, error: error.message }, 'a client of the bus went away'),
     );
@@ -81,7 +81,7 @@ export class BrokerConnection {
 
   #onData(chunk: Buffer): void {
     this.lastSeenMs = performance.now();
-    this.#guarded(() => {
+    this.guarded(() => {
       for (const frame of this.#reader.push(chunk)) {
         if (++this.#waiting > this.settings.requestsMax)
           throw new FrameError(`more than ${this.settings.requestsMax} requests wait for an answer`);
@@ -101,7 +101,8 @@ export class BrokerConnection {
     else this.socket.resume();
   }
 
-  #guarded(work: () => void): void {
+  /** Disconnects the client if `work` throws. */
+  guarded(work: () => void): void {
     try {
       work();
     } catch (error) {

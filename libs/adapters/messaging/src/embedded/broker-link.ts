@@ -18,6 +18,7 @@ interface PendingRequest {
   readonly reject: (error: BusError) => void;
   /** Monotonic; infinite for fetches, which may wait as long as nothing arrives. */
   readonly dueMs: number;
+  readonly kind: RequestKind;
 }
 
 export interface LinkListener {
@@ -40,6 +41,7 @@ export class BrokerLink {
   #isCorked = false;
   /** A request with a timeout was sent since the last sweep. It does the job of a ping. */
   #hasSentRequest = false;
+  #heardAtMs = 0;
   #ids = 0;
   #failures = 0;
   #reconnect: NodeJS.Timeout | undefined;
@@ -72,6 +74,7 @@ export class BrokerLink {
       this.#waiting.set(id, {
         resolve,
         reject,
+        kind,
         dueMs: isPatient ? Infinity : performance.now() + this.settings.requestTimeoutMs,
       });
       this.#send(encodeFrame(kind, id, facts, body));
@@ -128,6 +131,7 @@ export class BrokerLink {
       );
     });
     socket.on('data', (chunk) => {
+      this.#heardAtMs = performance.now();
       try {
         for (const frame of reader.push(chunk)) this.#receive(frame);
       } catch (error) {
@@ -205,13 +209,17 @@ export class BrokerLink {
     socket.write(bytes);
   }
 
-  /** Keeps the session alive and times out overdue requests. A timeout also drops the connection. */
+  /**
+   * Keeps the session alive and times out overdue requests. A timeout also drops the connection, unless records wait for
+   * the disk of a broker that answers otherwise: the connection carries heartbeats too.
+   */
   #beat(): void {
     const nowMs = performance.now();
+    const isSilent = nowMs - this.#heardAtMs >= this.settings.requestTimeoutMs;
     let isOverdue = false;
-    for (const [id, { dueMs, reject }] of this.#waiting) {
+    for (const [id, { dueMs, kind, reject }] of this.#waiting) {
       if (dueMs > nowMs) continue;
-      isOverdue = true;
+      isOverdue ||= isSilent || kind !== REQUEST.publish;
       this.#waiting.delete(id);
       reject(
         new BusError(

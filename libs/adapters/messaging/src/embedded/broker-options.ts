@@ -1,4 +1,6 @@
 /** Options of the embedded broker, and their defaults. */
+import { fdatasync } from 'node:fs';
+import { promisify } from 'node:util';
 import type { Logger } from '@muster/contracts';
 
 export interface EmbeddedBrokerOptions {
@@ -27,6 +29,10 @@ export interface EmbeddedBrokerOptions {
   readonly compactAfterRecords?: number;
   /** How long the offsets of a group without members are kept. Milliseconds. Default seven days. */
   readonly groupMs?: number;
+  /** Size at which the write-ahead log is moved into the file. Bytes. Default 8388608. */
+  readonly checkpointBytes?: number;
+  /** Brings an open file to the disk. Default `fdatasync`. */
+  readonly syncFile?: (descriptor: number) => Promise<void>;
 }
 
 const silent: Logger = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
@@ -43,6 +49,8 @@ const DEFAULTS = {
   tombstoneMs: 86_400_000,
   compactAfterRecords: 1000,
   groupMs: 7 * 86_400_000,
+  checkpointBytes: 8 * 1024 * 1024,
+  syncFile: promisify(fdatasync),
 } satisfies Omit<Required<EmbeddedBrokerOptions>, 'socketPath' | 'dataFile'>;
 
 export type BrokerSettings = Required<EmbeddedBrokerOptions>;

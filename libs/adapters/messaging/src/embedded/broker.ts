@@ -1,8 +1,7 @@
 /**
  * The server of the embedded bus: answers clients, keeps their records, wakes readers when something arrives.
  *
- * Records that arrive in one turn of the event loop share one transaction; nobody polls. For one machine: there is one
- * broker, and while it is down nobody can publish.
+ * Nobody polls. For one machine: there is one broker, and while it is down nobody can publish.
  */
 import { BusError, type TopicSpec } from '@muster/contracts';
 import type { BrokerConnection } from './broker-connection.js';
@@ -15,6 +14,7 @@ import { placeOf } from '../shared/partitioner.js';
 import { FRAME_BYTES_MAX, type Grant, NOTICE, PROTOCOL_VERSION, REQUEST, type RequestKind } from './protocol.js';
 import { decodeOutgoing, encodeStored, type SentRecord, type StoredRecord } from './record-codec.js';
 import { RecordStore, type StoredPartition, type StoredTopic } from './record-store.js';
+import { RecordWriter } from './record-writer.js';
 import { forget } from './retention.js';
 
 interface Member extends ConnectedMember {
@@ -33,16 +33,9 @@ interface PendingFetch {
   readonly bytesMax: number;
 }
 
-/** A pending write, and the request to answer afterwards. */
-interface Write {
-  readonly connection: BrokerConnection;
-  readonly requestId: number;
-  /** The client does not wait for the answer. */
-  readonly isUnhurried?: boolean;
-  perform(): void;
-}
-
 const READ_BYTES_MAX = FRAME_BYTES_MAX / 2;
+/** These requests write to the database at once, so they wait for the end of a checkpoint. */
+const WRITING_AT_ONCE: ReadonlySet<number> = new Set([REQUEST.ensure, REQUEST.join, REQUEST.leave, REQUEST.release]);
 
 export class Broker {
   readonly #store: RecordStore;
@@ -50,18 +43,19 @@ export class Broker {
   readonly #members = new Map<BrokerConnection, Map<number, Member>>();
   readonly #waiting = new Map<StoredPartition, Set<PendingFetch>>();
   readonly #recent = new RecentBatches();
-  /** What the open transaction has appended. */
-  readonly #grown = new Map<StoredPartition, StoredRecord[]>();
+  readonly #writer: RecordWriter;
   readonly #moved = new Set<StoredPartition>();
-  #writes: Write[] = [];
   #memberIds = 0;
   #spread = 0;
 
   constructor(private readonly settings: BrokerSettings) {
     this.#store = new RecordStore(settings.dataFile);
+    this.#writer = new RecordWriter(this.#store, settings, (at, records) => this.#onReadable(at, records));
   }
 
   readonly serve = (connection: BrokerConnection, frame: Frame): void => {
+    if (this.#writer.isCheckpointing && WRITING_AT_ONCE.has(frame.kind))
+      return this.#writer.whenWritable(() => connection.guarded(() => this.serve(connection, frame)));
     try {
       this.#dispatch(connection, frame);
     } catch (error) {
@@ -71,25 +65,29 @@ export class Broker {
   };
 
   /** Reassigns the client's partitions immediately. */
-  readonly disconnected = (connection: BrokerConnection): void => {
-    for (const member of this.#members.get(connection)?.values() ?? []) this.#remove(member);
-    this.#members.delete(connection);
-  };
+  readonly disconnected = (connection: BrokerConnection): void =>
+    this.#writer.whenWritable(() => {
+      for (const member of this.#members.get(connection)?.values() ?? []) this.#remove(member);
+      this.#members.delete(connection);
+    });
 
   /** Cheap periodic work, called twice a second. */
   tick(): void {
-    for (const group of this.#groups.values()) group.expire(performance.now(), this.settings.releaseTimeoutMs);
+    if (!this.#writer.isCheckpointing)
+      for (const group of this.#groups.values()) group.expire(performance.now(), this.settings.releaseTimeoutMs);
     this.#sendWatermarks();
   }
 
   /** One step of retention; true if more remains to delete. */
   forget(): boolean {
-    return forget(this.#store, this.settings, Date.now(), (group) => this.#groups.has(group));
+    if (!this.#writer.isWritable) return this.#writer.isCheckpointing;
+    const hasMore = forget(this.#store, this.settings, Date.now(), (group) => this.#groups.has(group));
+    this.#writer.flush();
+    return hasMore;
   }
 
-  close(): void {
-    this.#flush();
-    this.#store.close();
+  close(): Promise<void> {
+    return this.#writer.close();
   }
 
   #dispatch(connection: BrokerConnection, frame: Frame): void {
@@ -122,7 +120,7 @@ export class Broker {
       case REQUEST.release:
         return this.#release(connection, frame, facts);
       case REQUEST.end: {
-        const { low, high } = this.#partition(facts);
+        const { low, readable: high } = this.#partition(facts);
         return connection.answer(frame.id, { low, high });
       }
     }
@@ -164,17 +162,7 @@ export class Broker {
       throw new BusError('BUS_FAILED', false, `topic '${topic.name}' is compacted: every record needs a key`);
     // Place all records before writing, so that an invalid partition fails this whole call and no other.
     const placed = records.map((record) => ({ record, at: this.#place(topic, record) }));
-    this.#write({
-      connection,
-      requestId: frame.id,
-      perform: () => {
-        const nowUnixMs = Date.now();
-        for (const { record, at } of placed) {
-          if (!this.#grown.has(at)) this.#grown.set(at, []);
-          this.#grown.get(at)?.push(this.#store.append(at, record, nowUnixMs));
-        }
-      },
-    });
+    this.#writer.publish({ connection, requestId: frame.id }, topic.name, placed);
   }
 
   #place(topic: StoredTopic, record: SentRecord): StoredPartition {
@@ -219,10 +207,10 @@ export class Broker {
   #grant(member: Member, at: StoredPartition, startsLate: boolean): Grant {
     let committed = this.#store.committed(member.group.name, at);
     if (committed === null && startsLate) {
-      committed = at.high;
+      committed = at.readable;
       this.#store.commit(member.group.name, at, committed, Date.now());
     }
-    return { topic: at.topic, partition: at.partition, committed, low: at.low, high: at.high };
+    return { topic: at.topic, partition: at.partition, committed, low: at.low, high: at.readable };
   }
 
   #take(member: Member, at: StoredPartition, notice: number): void {
@@ -234,13 +222,13 @@ export class Broker {
     for (const waiting of this.#waiting.get(at) ?? []) {
       if (waiting.member !== member) continue;
       this.#waiting.get(at)?.delete(waiting);
-      member.connection.answer(waiting.requestId, { high: at.high, gone: true });
+      member.connection.answer(waiting.requestId, { high: at.readable, gone: true });
     }
   }
 
   #remove(member: Member): void {
     // As in `#release`: its last commits may still be pending.
-    this.#flush();
+    this.#writer.flush();
     this.#members.get(member.connection)?.delete(member.subscription);
     for (const topic of member.topics)
       for (const at of this.#store.topics.get(topic)?.partitions ?? []) this.#dropWaiting(member, at);
@@ -251,7 +239,7 @@ export class Broker {
   #fetch(connection: BrokerConnection, frame: Frame, facts: Facts): void {
     const member = this.#member(connection, facts);
     const at = this.#partition(facts);
-    if (member.group.isRevoked(member, at)) return connection.answer(frame.id, { high: at.high, gone: true });
+    if (member.group.isRevoked(member, at)) return connection.answer(frame.id, { high: at.readable, gone: true });
     const waiting = {
       member,
       requestId: frame.id,
@@ -268,12 +256,12 @@ export class Broker {
   }
 
   #answerFetch({ member, requestId, at, offset, recordsMax, bytesMax }: PendingFetch): boolean {
-    if (offset >= at.high) return false;
+    if (offset >= at.readable) return false;
     const body =
       this.#recent.read(at, offset, recordsMax, bytesMax) ??
-      encodeStored(this.#store.read(at, offset, recordsMax, bytesMax));
+      encodeStored(this.#store.read(at, offset, recordsMax, bytesMax, at.readable));
     if (body.length === 0) return false;
-    member.connection.answer(requestId, { high: at.high }, body);
+    member.connection.answer(requestId, { high: at.readable }, body);
     return true;
   }
 
@@ -286,57 +274,24 @@ export class Broker {
         false,
         `'${member.group.name}' gave ${at.topic}/${at.partition} to another member: nothing is committed`,
       );
-    this.#write({
-      connection,
-      requestId: frame.id,
-      isUnhurried: frame.facts['isUnhurried'] === true,
-      perform: () => this.#store.commit(member.group.name, at, offset, Date.now()),
-    });
+    const request = { connection, requestId: frame.id, isUnhurried: frame.facts['isUnhurried'] === true };
+    this.#writer.commit(request, () => this.#store.commit(member.group.name, at, offset, Date.now()));
   }
 
   #release(connection: BrokerConnection, frame: Frame, facts: Facts): void {
     const member = this.#member(connection, facts);
     // Flush pending commits first: the next holder must start where this one committed.
-    this.#flush();
+    this.#writer.flush();
     member.group.release(member, this.#partition(facts));
     connection.answer(frame.id, {});
   }
 
-  #write(write: Write): void {
-    if (this.#writes.push(write) === 1) setImmediate(() => this.#flush());
-  }
-
-  #flush(): void {
-    const writes = this.#writes;
-    if (writes.length === 0) return;
-    this.#writes = [];
-    try {
-      this.#store.transaction(() => writes.forEach((write) => write.perform()));
-    } catch (error) {
-      this.#grown.clear();
-      this.settings.logger.error(
-        { error: String(error), dataFile: this.settings.dataFile },
-        'the embedded bus could not write',
-      );
-      for (const { connection, requestId } of writes)
-        connection.refuse(
-          requestId,
-          new BusError('BUS_FAILED', true, `the broker could not write to ${this.settings.dataFile}: ${String(error)}`),
-        );
-      return;
-    }
-    for (const { connection, requestId, isUnhurried } of writes) {
-      if (isUnhurried === true) connection.answerWithNext(requestId);
-      else connection.answer(requestId, {});
-    }
-    for (const [at, records] of this.#grown) {
-      // Compaction removes records from the middle of a batch, so compacted topics are not cached.
-      if (this.#topic(at.topic).cleanup === 'delete') this.#recent.add(at, records);
-      this.#moved.add(at);
-      for (const waiting of this.#waiting.get(at) ?? [])
-        if (this.#answerFetch(waiting)) this.#waiting.get(at)?.delete(waiting);
-    }
-    this.#grown.clear();
+  #onReadable(at: StoredPartition, records: readonly StoredRecord[]): void {
+    // Compaction removes records from the middle of a batch, so compacted topics are not cached.
+    if (this.#topic(at.topic).cleanup === 'delete') this.#recent.add(at, records);
+    this.#moved.add(at);
+    for (const waiting of this.#waiting.get(at) ?? [])
+      if (this.#answerFetch(waiting)) this.#waiting.get(at)?.delete(waiting);
   }
 
   /** Tells holders that are busy or paused how far their partitions have grown. */
@@ -348,7 +303,7 @@ export class Broker {
         if (this.#moved.has(at) && !this.#isWaiting(seat, at))
           notices.set(seat, [
             ...(notices.get(seat) ?? []),
-            { topic: at.topic, partition: at.partition, high: at.high },
+            { topic: at.topic, partition: at.partition, high: at.readable },
           ]);
       }
       for (const [seat, highs] of notices)

@@ -7,6 +7,7 @@ const partitions = [0, 1].map((partition): StoredPartition => ({
   partition,
   low: 0,
   high: 0,
+  readable: 0,
   lastTimestampUnixMs: 0,
   uncompacted: 0,
 }));

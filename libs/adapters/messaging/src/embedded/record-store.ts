@@ -2,8 +2,7 @@
  * Topics, records and committed offsets of the embedded bus in one SQLite file.
  *
  * A record's row id is `partition id * 2^40 + offset`, so a partition is one range of the primary key. What was
- * committed survives the death of the process; the last moments before a power cut may be lost, as with Kafka's own
- * defaults.
+ * committed survives the death of the process. `StoreSyncer` makes it survive a power cut.
  */
 import { existsSync } from 'node:fs';
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
@@ -22,6 +21,8 @@ export interface StoredPartition {
   low: number;
   /** Offset that the next record will get. */
   high: number;
+  /** Offset up to which readers get records. The broker raises it to `high` once they are on the disk. */
+  readable: number;
   lastTimestampUnixMs: number;
   /** Appended since the last compaction. Count. */
   uncompacted: number;
@@ -116,13 +117,18 @@ export class RecordStore {
   #before: Map<StoredPartition, StoredPartition> | null = null;
 
   /** Inside `transaction` only. */
-  append(at: StoredPartition, { key, value, headers }: SentRecord, nowUnixMs: number): StoredRecord {
+  append(at: StoredPartition, sent: SentRecord, nowUnixMs: number): StoredRecord {
     this.touch(at);
-    // Timestamps never decrease, even if the wall clock does: retention stops at the first recent record.
-    at.lastTimestampUnixMs = Math.max(at.lastTimestampUnixMs, nowUnixMs);
-    this.#insert.run(rowId(at, at.high), at.lastTimestampUnixMs, key, value, headers);
+    const record = numbered(at, sent, nowUnixMs);
+    this.insert(at, record);
+    return record;
+  }
+
+  /** Stores a record that has its offset already. Inside `transaction` only. */
+  insert(at: StoredPartition, { offset, timestampUnixMs, key, value, headers }: StoredRecord): void {
+    this.touch(at);
+    this.#insert.run(rowId(at, offset), timestampUnixMs, key, value, headers);
     at.uncompacted++;
-    return { offset: at.high++, timestampUnixMs: at.lastTimestampUnixMs, key, value, headers };
   }
 
   /** Marks a partition whose position changes in this transaction. */
@@ -132,13 +138,13 @@ export class RecordStore {
   }
 
   /**
-   * Records from `offset` on, in order: at most `recordsMax`, and no more bytes than `bytesMax` unless the first alone
+   * Records from `offset` up to `end`, in order: at most `recordsMax`, and no more bytes than `bytesMax` unless the first alone
    * is larger.
    */
-  read(at: StoredPartition, offset: number, recordsMax: number, bytesMax: number): StoredRecord[] {
+  read(at: StoredPartition, offset: number, recordsMax: number, bytesMax: number, end = at.high): StoredRecord[] {
     const found: StoredRecord[] = [];
     let bytes = 0;
-    for (const row of this.#select.iterate(rowId(at, offset), rowId(at, at.high), recordsMax)) {
+    for (const row of this.#select.iterate(rowId(at, offset), rowId(at, end), recordsMax)) {
       const { id, timestamp, key, value, headers } = row as {
         id: number;
         timestamp: number;
@@ -176,7 +182,7 @@ export class RecordStore {
 
   #load(): void {
     const partitions = this.db.prepare(
-      'SELECT id, topic, number AS partition, low, high, last_timestamp AS lastTimestampUnixMs FROM partition WHERE topic = ? ORDER BY number',
+      'SELECT id, topic, number AS partition, low, high, high AS readable, last_timestamp AS lastTimestampUnixMs FROM partition WHERE topic = ? ORDER BY number',
     );
     for (const row of this.db.prepare('SELECT name, cleanup, retention_ms AS retentionMs FROM topic').all()) {
       const topic = row as unknown as Omit<StoredTopic, 'partitions'>;
@@ -197,9 +203,7 @@ function opened(file: string): DatabaseSync {
     // EXCLUSIVE: two brokers on one file would each believe its own offsets.
     db.exec('PRAGMA locking_mode = EXCLUSIVE');
     refuseNewer(formatOf(db));
-    db.exec(
-      `PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -8192; PRAGMA wal_autocheckpoint = 2000; PRAGMA journal_size_limit = 16777216; ${SCHEMA}`,
-    );
+    db.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -8192; ${SCHEMA}`);
     return db;
   } catch (error) {
     db.close();
@@ -216,6 +220,13 @@ function refuseNewer(format: number | null): void {
     throw new RangeError(
       `it has format ${format}, and this release reads format ${FORMAT_VERSION}: start the newer release again, or move the file away to begin with an empty bus, see docs/reference/stored-data.md`,
     );
+}
+
+/** Gives a record the next offset of the partition. */
+export function numbered(at: StoredPartition, { key, value, headers }: SentRecord, nowUnixMs: number): StoredRecord {
+  // Timestamps never decrease, even if the wall clock does: retention stops at the first recent record.
+  at.lastTimestampUnixMs = Math.max(at.lastTimestampUnixMs, nowUnixMs);
+  return { offset: at.high++, timestampUnixMs: at.lastTimestampUnixMs, key, value, headers };
 }
 
 /** Row id of an offset of a partition. */

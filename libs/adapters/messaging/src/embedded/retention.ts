@@ -49,6 +49,7 @@ function dropThrough(store: RecordStore, at: StoredPartition, lastId: number): v
     store.db.prepare('DELETE FROM record WHERE id >= ? AND id <= ?').run(rowId(at, 0), lastId);
     store.touch(at);
     at.low = lastId - rowId(at, 0) + 1;
+    at.readable = Math.max(at.readable, at.low);
   });
 }
 

@@ -41,7 +41,7 @@ export async function startEmbeddedBroker(options: EmbeddedBrokerOptions): Promi
   try {
     await listen(server, address);
   } catch (error) {
-    broker.close();
+    await broker.close();
     throw error;
   }
   const stopClock = startClock(settings, broker, connections);
@@ -51,7 +51,7 @@ export async function startEmbeddedBroker(options: EmbeddedBrokerOptions): Promi
     const closed = new Promise<void>((resolve) => server.close(() => resolve()));
     for (const connection of connections) connection.destroy();
     await closed;
-    broker.close();
+    await broker.close();
   };
   return { close: () => (closing ??= close()) };
 }
