@@ -17,18 +17,22 @@ export interface ClientTlsOptions {
   readonly keyFile?: string | undefined;
   /** The name expected in server certificates, instead of the host name. */
   readonly serverName?: string | undefined;
+  /** Pins the authority of servers, as a token can. Only `sendRequest` and `exchange` apply it. */
+  readonly pin?: string | undefined;
 }
 
 /** Connection options for `node:https` and `node:tls`. */
 export interface TlsConnectOptions {
   readonly secureContext?: SecureContext;
   readonly servername?: string;
+  readonly pin?: string;
 }
 
 const KINDS = { caFile: 'ca', certFile: 'cert', keyFile: 'key' } as const;
 
 export class ClientTls {
   private readonly names: readonly (keyof typeof KINDS)[];
+  private readonly expected: TlsConnectOptions;
   private latest: TlsConnectOptions;
   private seen = '';
 
@@ -38,7 +42,9 @@ export class ClientTls {
     private readonly onFault: (reason: string) => void = () => {},
   ) {
     this.names = (['caFile', 'certFile', 'keyFile'] as const).filter((name) => options[name] !== undefined);
-    this.latest = options.serverName === undefined ? {} : { servername: options.serverName };
+    const { serverName, pin } = options;
+    this.expected = { ...(serverName !== undefined && { servername: serverName }), ...(pin !== undefined && { pin }) };
+    this.latest = this.expected;
   }
 
   /** Throws if the files are unusable. */
@@ -68,12 +74,12 @@ export class ClientTls {
   }
 
   private read(): TlsConnectOptions {
-    const { serverName, listAuthorities } = this.options;
+    const { listAuthorities } = this.options;
     const texts = Object.fromEntries(this.names.map((name) => [KINDS[name], readPem(this.path(name), name)]));
     try {
       return {
         secureContext: secureContextOf({ ...(listAuthorities && { ca: listAuthorities() }), ...texts }),
-        ...(serverName === undefined ? {} : { servername: serverName }),
+        ...this.expected,
       };
     } catch (error) {
       const files = this.names.map((name) => this.path(name)).join(', ');

@@ -3,13 +3,16 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { TlsConnectOptions } from './client-tls.js';
 import { connectionFault } from './connection-fault.js';
 import type { EgressProxy } from './proxy-of.js';
-import { Connections, requestOf } from './request-of.js';
+import { Connections } from './request-of.js';
+import { reportConnection, sendRequest } from './send-request.js';
 import { faultThrough, requestThrough } from './through-proxy.js';
 
 export type ExchangeOptions = ({ readonly timeoutMs: number } | { readonly signal: AbortSignal }) & {
   /** Default: GET. */
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
+  /** The bearer token for a server of Muster; see `sendRequest`. It is not sent through a `proxy`. */
+  readonly token?: string | null | undefined;
   readonly body?: string | Uint8Array;
   readonly tls?: TlsConnectOptions | undefined;
   /** Size limit of the response, because any program may be listening at an address. */
@@ -41,17 +44,17 @@ const SHARED = new Connections(5000, 256);
 /** Resolves with an answer of any status. Otherwise rejects with an error that can be shown to a person. */
 export function exchange(address: string | URL, options: ExchangeOptions): Promise<HttpAnswer> {
   return new Promise((resolve, reject) => {
-    const { method = 'GET', body = '', tls, bytesMax, keepAlive = false, proxy = null, onConnected } = options;
+    const { method = 'GET', body = '', token, tls, bytesMax, keepAlive = false, proxy = null, onConnected } = options;
     const signal = 'signal' in options ? options.signal : undefined;
     signal?.throwIfAborted();
     const url = new URL(address);
     const headers = { ...options.headers, ...(body !== '' && { 'content-length': Buffer.byteLength(body) }) };
-    const agent = keepAlive && (keepAlive === true ? SHARED : keepAlive).agentFor(url.protocol);
+    const connections = keepAlive === true ? SHARED : keepAlive || undefined;
     const tunnel = proxy && { proxy, opening: new AbortController() };
     const request =
       tunnel === null
-        ? requestOf(url.protocol)(url, { ...tls, method, headers, agent })
-        : requestThrough(tunnel.proxy, url, { method, headers, tls, signal: tunnel.opening.signal });
+        ? sendRequest(url, { method, headers, body, token, tls, connections, onConnected })
+        : requestThrough(tunnel.proxy, url, { method, headers, tls, signal: tunnel.opening.signal }).end(body);
     const release = (): void => {
       clearTimeout(deadline);
       signal?.removeEventListener('abort', onAbort);
@@ -72,10 +75,7 @@ export function exchange(address: string | URL, options: ExchangeOptions): Promi
       deadline?.unref();
       request.once('socket', (socket) => socket.unref());
     }
-    if (onConnected !== undefined)
-      request.once('socket', (socket) =>
-        socket.once(url.protocol === 'https:' ? 'secureConnect' : 'connect', onConnected),
-      );
+    if (tunnel !== null) reportConnection(request, url, onConnected);
     request.on('error', (error) => fail(proxy === null ? error : faultThrough(proxy, url, error)));
     request.on('response', (response) => {
       textOf(response, bytesMax, options.encoding).then((text) => {
@@ -83,7 +83,6 @@ export function exchange(address: string | URL, options: ExchangeOptions): Promi
         resolve({ status: response.statusCode ?? 0, headers: response.headers, text });
       }, fail);
     });
-    request.end(body);
   });
 }
 

@@ -19,4 +19,7 @@ export { isOwn, markOwn, publishedCall, SERVICE_CALLS, type ServiceCall } from '
 export { readPem, secureContextOf } from './pem.js';
 export { type EgressProxy, ProxyError, proxyOf } from './proxy-of.js';
 export { bearer, Connections, requestOf, secureHttp } from './request-of.js';
+export { noWeakerThan, type SendOptions, sendRequest, withHttps } from './send-request.js';
+export { pinOfAuthority, signedCertificateOf, whyUnproven } from './server-proof.js';
+export { pinOf, withoutPin, withPin } from './token-pin.js';
 export { tlsFault } from './tls-fault.js';

@@ -29,9 +29,14 @@ export class Connections {
   ) {}
 
   agentFor(protocol: string): Agent {
-    const agent =
-      this.agents.get(protocol) ??
-      new (moduleOf(protocol).Agent)({ keepAlive: true, timeout: this.idleMsMax, maxFreeSockets: this.idlePerHostMax });
+    // TLS sessions are not resumed, because a server then shows no certificate that a pin could be checked against.
+    const options = {
+      keepAlive: true,
+      timeout: this.idleMsMax,
+      maxFreeSockets: this.idlePerHostMax,
+      maxCachedSessions: 0,
+    };
+    const agent = this.agents.get(protocol) ?? new (moduleOf(protocol).Agent)(options);
     this.agents.set(protocol, agent);
     return agent;
   }
