@@ -213,7 +213,7 @@ export const SETTINGS: readonly Setting[] = [
   {"key":"oidc.redirectUrl","env":"MUSTER_OIDC_REDIRECT_URL","services":["gateway"],"defaultText":"none","doc":"Where the provider sends people back to: the address of the gateways as browsers know it, with `/login/oidc/callback`."},
   {"key":"oidc.scope","env":"MUSTER_OIDC_SCOPE","services":["gateway"],"defaultValue":"openid profile email","doc":"Scopes to request from the provider."},
   {"key":"oidc.groupsClaim","env":"MUSTER_OIDC_GROUPS_CLAIM","services":["gateway"],"defaultValue":"groups","doc":"Claim that lists the groups of a person, or a path to it, such as `realm_access.roles`."},
-  {"key":"oidc.operators","env":"MUSTER_OIDC_OPERATORS","services":["gateway"],"defaultValue":[],"doc":"Who gets the role operator: groups, e-mail addresses that the provider has verified, or `sub:` and a subject.","range":"at most 1000"},
-  {"key":"oidc.viewers","env":"MUSTER_OIDC_VIEWERS","services":["gateway"],"defaultValue":[],"doc":"Who gets the role viewer, in the same form; `*` for every user of the provider. All others are refused.","range":"at most 1000"},
+  {"key":"oidc.operators","env":"MUSTER_OIDC_OPERATORS","services":["gateway"],"defaultValue":[],"doc":"Who gets the role operator: groups, e-mail addresses that the provider has verified, `sub:` and a subject, or `hd:` and the domain of a Google Workspace.","range":"at most 1000"},
+  {"key":"oidc.viewers","env":"MUSTER_OIDC_VIEWERS","services":["gateway"],"defaultValue":[],"doc":"Who gets the role viewer, in the same form; `*` for every user of the provider, and at Google for the Workspaces of the listed addresses. All others are refused.","range":"at most 1000"},
   {"key":"oidc.label","env":"MUSTER_OIDC_LABEL","services":["gateway"],"defaultValue":"Use your company account","doc":"Text of the sign-in button."},
 ];

@@ -50,3 +50,30 @@ test('an address never borrows its verification from another one', () => {
   expect(personOf(merged(idToken, { email: 'eve@example.com', email_verified: true }), settings)).toBeNull();
   expect(personOf(merged(idToken, { email_verified: true }), settings)).toBeNull();
 });
+
+describe('at Google', () => {
+  const rules = { groupsClaim: 'groups', operators: ['Ada@Example.com', 'bob@gmail.com'], viewers: ['*'] };
+  const account = (email: string, hd?: string) => ({
+    iss: 'https://accounts.google.com',
+    sub: '9',
+    email,
+    email_verified: true,
+    hd,
+  });
+
+  test.each([
+    ['a colleague of a listed person', account('grace@example.com', 'example.com'), 'viewer'],
+    ['a listed private account', account('bob@gmail.com'), 'operator'],
+    ['another private account', account('eve@gmail.com'), undefined],
+    ["a private account with the company's address", account('eve@example.com'), undefined],
+    ['another Workspace', account('eve@other.example', 'other.example'), undefined],
+    ['a Workspace whose domain only ends alike', account('eve@ample.com', 'ample.com'), undefined],
+  ])('with `*`, %s has the right role', (_, claims, role) => expect(personOf(claims, rules)?.role).toBe(role));
+
+  test('`hd:` names a further Workspace, and means nothing at another provider', () => {
+    const claims = account('grace@other.example', 'other.example');
+    const further = { ...rules, viewers: ['hd:Other.example'] };
+    expect(personOf(claims, further)?.role).toBe('viewer');
+    expect(personOf({ ...claims, iss: 'https://id.example.com' }, further)).toBeNull();
+  });
+});

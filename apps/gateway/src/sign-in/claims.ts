@@ -12,19 +12,38 @@ export interface RoleRules {
 const GROUPS_LOGGED_MAX = 20;
 const ADDRESS_CLAIMS = new Set(['email', 'email_verified', 'xms_edov']);
 
-/** Assigns a role by groups, `sub:<subject>` or verified e-mail address. Null if no list matches. */
+/** Assigns a role by groups, `sub:<subject>`, `hd:<domain>` or verified e-mail address. Null if no list matches. */
 export function personOf(claims: Claims, { groupsClaim, operators, viewers }: RoleRules): Person | null {
   const [sub, email, chosen] = [textOf(claims['sub']), verifiedAddress(claims), textOf(claims['preferred_username'])];
   // Keycloak writes groups as paths: `/team`.
   const groups = groupsIn(claims, groupsClaim).flatMap((group) => [group, group.replace(/^\//, '')]);
   const identities = new Set([...groups, `sub:${sub}`]);
+  const domain = workspaceOf(claims);
+  const caseless = new Set([email, domain && `hd:${domain}`].flatMap((text) => (text ? [folded(text)] : [])));
   const isIn = (list: readonly string[]): boolean =>
-    list.some((one) => identities.has(one) || (email !== undefined && folded(one) === folded(email)));
-  const role = isIn(operators) ? 'operator' : viewers.includes('*') || isIn(viewers) ? 'viewer' : null;
+    list.some((one) => identities.has(one) || caseless.has(folded(one)));
+  const isEverybody = viewers.includes('*') && isOfStaff(claims, [...operators, ...viewers]);
+  const role = isIn(operators) ? 'operator' : isEverybody || isIn(viewers) ? 'viewer' : null;
   if (role === null || sub === undefined) return null;
   // Operator actions are attributed to this name, so a self-chosen username always gets the subject appended.
   return { name: (email ?? (chosen === undefined ? sub : `${chosen} (${sub})`)).slice(0, 128), role };
 }
+
+/**
+ * Anybody can have an account at Google, so there `*` means the organisations of the listed addresses. The claim `hd`
+ * proves that, and an address does not: a private account may have one at any domain.
+ */
+function isOfStaff(claims: Claims, listed: readonly string[]): boolean {
+  if (!isFromGoogle(claims)) return true;
+  const domain = workspaceOf(claims);
+  return domain !== undefined && listed.some((entry) => folded(entry).endsWith(`@${folded(domain)}`));
+}
+
+const isFromGoogle = ({ iss }: Claims): boolean =>
+  iss === 'https://accounts.google.com' || iss === 'accounts.google.com';
+
+/** The domain of the Google Workspace that manages the account; undefined for a private one. */
+const workspaceOf = (claims: Claims): string | undefined => (isFromGoogle(claims) ? textOf(claims['hd']) : undefined);
 
 /** True if the ID token leaves nothing for the UserInfo endpoint to add. */
 export const areComplete = (claims: Claims, groupsClaim: string): boolean =>
@@ -50,6 +69,7 @@ export function factsOf(claims: Claims, groupsClaim: string): Readonly<Record<st
     groups: groups.slice(0, GROUPS_LOGGED_MAX),
     groupCount: groups.length,
     email: claims['email'],
+    hd: workspaceOf(claims),
     isEmailVerified: verifiedAddress(claims) !== undefined,
   };
 }

@@ -73,11 +73,11 @@ export const oidc = z.strictObject({
     .default('groups')
     .meta({ doc: 'Claim that lists the groups of a person, or a path to it, such as `realm_access.roles`.' }),
   operators: names.meta({
-    doc: 'Who gets the role operator: groups, e-mail addresses that the provider has verified, or `sub:` and a subject.',
+    doc: 'Who gets the role operator: groups, e-mail addresses that the provider has verified, `sub:` and a subject, or `hd:` and the domain of a Google Workspace.',
     range: 'at most 1000',
   }),
   viewers: names.meta({
-    doc: 'Who gets the role viewer, in the same form; `*` for every user of the provider. All others are refused.',
+    doc: 'Who gets the role viewer, in the same form; `*` for every user of the provider, and at Google for the Workspaces of the listed addresses. All others are refused.',
     range: 'at most 1000',
   }),
   label: z.string().min(1).max(60).default('Use your company account').meta({ doc: 'Text of the sign-in button.' }),
