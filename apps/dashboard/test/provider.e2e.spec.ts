@@ -57,6 +57,7 @@ describeInBrowser('a provider', { count: 8, scene: 'well', hasQuietLogs: true },
       await page.getByRole('heading', { name: /^The last change was/ }).waitFor();
       expect(page.url()).toBe(`${closed.url}/ui/events?service=orders`);
       await page.getByRole('button', { name: /^ada/ }).click();
+      await page.getByText('Your provider keeps your password.').waitFor();
       await page.getByRole('button', { name: 'Sign out' }).click();
       await page.getByRole('dialog', { name: 'Sign in' }).waitFor();
       expect(await page.locator('main').innerText()).toBe('');

@@ -193,5 +193,30 @@ describeInBrowser('every page', { count: 21, scene: 'cause', hasQuietLogs: true 
       await page.getByRole('dialog', { name: 'Sign in' }).waitFor();
       expect(await statusOfSession()).toBe(401);
     });
+
+    // The last of these tests, because the others sign in with the first password.
+    test('changes a password, says what is wrong with a try, and stays signed in', async () => {
+      const page = await (await browser.newContext()).newPage();
+      await page.goto(`${wire.url}/ui/leases`);
+      await signIn(page);
+      await page.getByRole('button', { name: 'ada' }).click();
+      await page.getByRole('button', { name: 'Change password' }).click();
+      const dialog = page.getByRole('dialog', { name: 'Change password' });
+      const change = async (current: string, again: string): Promise<void> => {
+        await dialog.getByLabel('Current password').fill(current);
+        await dialog.getByLabel('New password', { exact: true }).fill('another long password');
+        await dialog.getByLabel('New password again').fill(again);
+        await page.keyboard.press('Enter');
+      };
+      await change(PASSWORD, 'mistyped');
+      await dialog.getByText('The two new passwords differ.').waitFor();
+      await change('a guess', 'another long password');
+      await dialog.getByText('The current password is wrong.').waitFor();
+      await change(PASSWORD, 'another long password');
+      await dialog.getByRole('button', { name: 'Close' }).click();
+      await page.reload();
+      await page.getByText('invoices').waitFor();
+      expect(await page.getByRole('dialog').count()).toBe(0);
+    });
   });
 });

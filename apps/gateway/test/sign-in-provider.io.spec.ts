@@ -113,6 +113,15 @@ test('B7: people sign in at a provider and come back to where they wanted to go'
   expect((await browser.get(back)).status).toBe(401);
 });
 
+test('whoever signed in at a provider is sent there to change their password', async () => {
+  const browser = await start();
+  await signIn(browser, 'ada');
+  const { csrfToken } = (await sessionOf(browser)) as { csrfToken: string };
+  const change = { password: 'any', newPassword: 'another long password' };
+  const answer = await browser.post('/api/session/password', change, { 'x-csrf-token': csrfToken });
+  expect(await answer.json()).toMatchObject({ statusCode: 409, message: expect.stringContaining('at a provider') });
+});
+
 test.each([
   ['puts the claims into the ID token', { conformIdTokenClaims: false }],
   ['takes the secret only by HTTP Basic', { clientAuthMethods: ['client_secret_basic'] }],

@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -49,6 +49,7 @@ beforeAll(async () => {
   proof = await hashPassword(PASSWORD);
   await add('ada', 'operator');
   await add('bob', 'viewer');
+  for (const name of ['operator', 'guessed']) await add(name, 'viewer');
   await add('ci', 'operator', digestOfKey(KEY));
   [one, two] = await Promise.all([gateway('gateway-1'), gateway('gateway-2')]);
 });
@@ -236,4 +237,49 @@ test('the page of the API tells of sign-in', async () => {
   const document = (await (await fetch(`http://127.0.0.1:${one.port}/docs-json`)).json()) as { paths: object };
   for (const path of ['/login', '/logout', '/api/session', '/cluster/members/{nodeId}/drain'])
     expect(Object.keys(document.paths)).toContain(path);
+});
+
+describe('a change of password', () => {
+  const NEW = 'another long password';
+  async function change(browser: Browser, password: string, newPassword = NEW): Promise<Response> {
+    const { csrfToken = '' } = (await sessionOf(browser)) as { csrfToken?: string };
+    return browser.post('/api/session/password', { password, newPassword }, { 'x-csrf-token': csrfToken });
+  }
+  const codeOf = async (answer: Promise<Response>): Promise<unknown> =>
+    ((await (await answer).json()) as { code?: string }).code;
+
+  test('keeps this browser signed in, ends all other sessions, and removes the file of the first password', async () => {
+    mkdirSync(join(folder, 'tokens'));
+    writeFileSync(join(folder, 'server.lock'), '');
+    writeFileSync(join(folder, 'tokens', 'password'), `${PASSWORD}\n`);
+    const [here, elsewhere] = [await signedIn('operator'), await signedIn('operator')];
+    const copy = movedTo(one, here);
+    expect((await change(here, PASSWORD)).status).toBe(200);
+    expect(await sessionOf(here)).toMatchObject({ user: 'operator', role: 'viewer', hasPassword: true });
+    for (const other of [elsewhere, copy]) expect(await sessionOf(other)).toMatchObject({ statusCode: 401 });
+    const signIn = async (password: string) =>
+      (await browserAt(one).post('/login', { name: 'operator', password })).status;
+    expect([await signIn(PASSWORD), await signIn(NEW)]).toEqual([401, 200]);
+    expect(existsSync(join(folder, 'tokens', 'password'))).toBe(false);
+  });
+
+  test('needs a session, its CSRF token, a good password and a file that may be written', async () => {
+    const browser = await signedIn('bob');
+    const body = { password: PASSWORD, newPassword: NEW };
+    expect(await codeOf(change(browserAt(one), PASSWORD))).toBe('UNAUTHENTICATED');
+    expect(await codeOf(browser.post('/api/session/password', body))).toBe('CSRF_TOKEN_WRONG');
+    expect(await codeOf(browser.post('/api/session/password', {}))).toBe('BAD_REQUEST');
+    expect(await codeOf(change(browser, PASSWORD, 'short'))).toBe('BAD_REQUEST');
+    chmodSync(usersFile(), 0o400);
+    expect(await codeOf(change(browser, PASSWORD))).toBe('PASSWORD_NOT_CHANGED');
+    chmodSync(usersFile(), 0o600);
+    expect(await sessionOf(browser)).toMatchObject({ user: 'bob' });
+  });
+
+  test('allows as few guesses of the current one as a sign-in does', async () => {
+    const browser = await signedIn('guessed');
+    for (let guess = 0; guess < 10; guess++) expect(await codeOf(change(browser, 'a guess'))).toBe('PASSWORD_WRONG');
+    const refused = await change(browser, PASSWORD);
+    expect([refused.status, refused.headers.has('retry-after')]).toEqual([429, true]);
+  });
 });

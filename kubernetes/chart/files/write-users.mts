@@ -7,7 +7,7 @@
  * have the same hash for its user.
  */
 import { argon2Sync } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The cost that `muster user add` uses. */
@@ -19,4 +19,6 @@ const unpadded = (bytes: Buffer): string => bytes.toString('base64').replace(/=+
 const salt = secret('operator-salt');
 const hash = argon2Sync('argon2id', { message: secret('operator-password'), nonce: salt, tagLength: 32, ...COST });
 const proof = `$argon2id$v=19$m=${COST.memory},t=${COST.passes},p=${COST.parallelism}$${unpadded(salt)}$${unpadded(hash)}`;
-writeFileSync(target, `operator operator ${proof}\n${readFileSync(othersFile, 'utf8')}\n`, { mode: 0o600 });
+// Read-only, so that the page offers no change of password: it would reach one pod, and last until its restart.
+rmSync(target, { force: true });
+writeFileSync(target, `operator operator ${proof}\n${readFileSync(othersFile, 'utf8')}\n`, { mode: 0o400 });

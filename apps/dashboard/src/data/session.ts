@@ -10,6 +10,8 @@ export interface Session {
   readonly csrfToken: string;
   /** Null if the user needs no session. */
   readonly expiresAtUnixMs: number | null;
+  /** Whether the user signed in with a password of Muster. */
+  readonly hasPassword: boolean;
 }
 
 export interface Visit {
@@ -51,6 +53,16 @@ export async function learnSession(): Promise<void> {
 
 export async function signIn(name: string, password: string): Promise<Answer<Session>> {
   const answer = await post<Session>('/login', { name, password });
+  if (answer.kind === 'ok') {
+    update({ session: answer.value, hasEnded: false });
+    store.again();
+  }
+  return answer;
+}
+
+/** The gateway ends all sessions of the user, and gives this browser a new one. */
+export async function changePassword(password: string, newPassword: string): Promise<Answer<Session>> {
+  const answer = await postAsUser<Session>('/api/session/password', { password, newPassword });
   if (answer.kind === 'ok') {
     update({ session: answer.value, hasEnded: false });
     store.again();

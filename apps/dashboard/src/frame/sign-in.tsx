@@ -77,7 +77,7 @@ function SignIn({ isRequired, hasEnded }: { readonly isRequired: boolean; readon
   );
 }
 
-function textOf(fields: FormData, name: string): string {
+export function textOf(fields: FormData, name: string): string {
   const value = fields.get(name);
   return typeof value === 'string' ? value : '';
 }

@@ -1,13 +1,15 @@
-/** Shows the current user, with sign-in and sign-out. */
+/** Shows the current user, with sign-in, change of password and sign-out. */
 import { type ReactNode, useState } from 'react';
 import { signOut, useSession } from '../data/session.js';
 import { Button } from '../parts/button.js';
 import { signInLink } from '../paths.js';
+import { ChangePassword } from './change-password.js';
 import styles from './who.module.css';
 
 export function Who(): ReactNode {
   const session = useSession();
   const [isOpen, setIsOpen] = useState(false);
+  const [isChanging, setIsChanging] = useState(false);
   if (session === undefined) return null;
   if (session === null)
     return (
@@ -34,9 +36,22 @@ export function Who(): ReactNode {
       {isOpen ? (
         <span className={styles.menu}>
           <span>{session.role === 'operator' ? 'Operator' : 'Viewer: read-only'}</span>
+          {session.hasPassword ? (
+            <Button
+              onClick={() => {
+                setIsOpen(false);
+                setIsChanging(true);
+              }}
+            >
+              Change password
+            </Button>
+          ) : (
+            <span>Your provider keeps your password.</span>
+          )}
           <Button onClick={() => void signOut()}>Sign out</Button>
         </span>
       ) : null}
+      {isChanging ? <ChangePassword user={session.user} onClose={() => setIsChanging(false)} /> : null}
     </span>
   );
 }

@@ -70,6 +70,8 @@ export class People extends CredentialReader implements Callers {
   }
 }
 
+export const isByPassword = ({ claims }: Session): boolean => claims['password'] !== undefined;
+
 /** A digest that changes with the password but does not reveal it. */
 const stampOf = ({ proof }: User): string => createHash('sha256').update(proof).digest('base64url').slice(0, 16);
 

@@ -1,5 +1,5 @@
 /** `/login`, `/logout` and `/api/session`. */
-import { Allow, ApiJsonBody, ApiRefusals, SMALL_BODY_BYTES } from '@muster/service-host';
+import { Allow, ApiJsonBody, ApiRefusals, AppError, SMALL_BODY_BYTES } from '@muster/service-host';
 import { Controller, Get, HttpCode, Post, Req, Res, UseFilters } from '@nestjs/common';
 import { ApiNoContentResponse, ApiOkResponse, ApiOperation, ApiSeeOtherResponse, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
@@ -16,7 +16,9 @@ const sessionSchema = z.object({
   role: z.enum(['viewer', 'operator']),
   csrfToken: z.string(),
   expiresAtUnixMs: z.int().nullable(),
+  hasPassword: z.boolean(),
 });
+const passwordChangeSchema = z.object({ password: z.string(), newPassword: z.string() });
 const REFUSED = {
   401: 'Nobody is signed in, or the credential is wrong.',
   403: 'The role or X-CSRF-Token is missing, or a foreign page asks.',
@@ -113,6 +115,31 @@ export class SignInController {
     if (current !== null) return reply.send(current);
     const message = 'nobody is signed in: POST /login, or send Authorization: Bearer and a token or an API key';
     return reply.status(401).send({ statusCode: 401, code: 'UNAUTHENTICATED', message });
+  }
+
+  @Post('api/session/password')
+  @Allow('anyone', SMALL_BODY_BYTES)
+  @HttpCode(200)
+  @ApiOperation({
+    operationId: 'changePassword',
+    summary: "Changes the signed-in user's password, and ends their other sessions.",
+  })
+  @ApiJsonBody(passwordChangeSchema)
+  @ApiOkResponse({ description: 'changed; the response sets a new cookie', standardSchema: sessionSchema })
+  @ApiRefusals({
+    ...REFUSED,
+    400: 'The new password is too weak.',
+    403: 'The current password or X-CSRF-Token is wrong, or a foreign page asks.',
+    409: 'The user signed in at a provider, or the file of users is read-only.',
+    429: 'Too many tries; Retry-After says how long to wait.',
+  })
+  async changePassword(@Req() { raw, body }: Request, @Res() reply: Reply): Promise<Reply> {
+    const change = passwordChangeSchema.safeParse(body).data;
+    if (change === undefined)
+      throw new AppError('BAD_REQUEST', 'send password and newPassword as JSON', { statusCode: 400 });
+    const session = this.signInHere.session(raw, reply.raw);
+    await this.signInHere.changePassword(raw, session, change);
+    return reply.header('cache-control', 'no-store').send(await this.signInHere.current(raw, session));
   }
 
   @Get('login/oidc')

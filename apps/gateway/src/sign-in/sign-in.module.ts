@@ -81,6 +81,7 @@ const STORES = Symbol('STORES');
           proxies: proxiesOf(config.accounts.proxies),
           provider: await providerOf(config.oidc, logger),
           hasUsers: () => users.users.length > 0,
+          changeProof: (user, proof) => users.changeProof(user, proof),
           metrics,
           logger,
         }),

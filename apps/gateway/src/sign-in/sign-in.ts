@@ -1,6 +1,14 @@
 /** Signs users in and identifies them. Uses Node's requests and responses, without a framework. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { type Accounts, clientAddress, type proxyList, type UserRole } from '@muster/accounts';
+import {
+  type Accounts,
+  clientAddress,
+  hashPassword,
+  type proxyList,
+  type User,
+  type UserRole,
+  whyNoPassword,
+} from '@muster/accounts';
 import type { Logger } from '@muster/contracts';
 import { AppError } from '@muster/service-host';
 import { cameOverHttps, type RequestSession } from '@muster/sessions';
@@ -8,9 +16,10 @@ import { Counter, type Registry } from 'prom-client';
 import type { Callers } from '../access/caller.js';
 import { whyNotAllowed } from '../access/may-call.js';
 import { prefixOf } from '../page/path-prefix.js';
-import { type People, storeIsAway } from './people.js';
+import { isByPassword, type People, storeIsAway } from './people.js';
 import type { Person } from './credential-reader.js';
 import type { PendingSignIn, Provider } from './provider.js';
+import type { UsersSource } from './users-source.js';
 
 export interface SignInOptions {
   readonly people: People;
@@ -20,6 +29,7 @@ export interface SignInOptions {
   readonly callers: Callers;
   readonly proxies: ReturnType<typeof proxyList>;
   readonly hasUsers: () => boolean;
+  readonly changeProof: UsersSource['changeProof'];
   readonly metrics: Registry;
   readonly logger: Logger;
 }
@@ -32,6 +42,13 @@ export interface SessionAnswer {
   readonly csrfToken: string;
   /** Null for callers without a session. */
   readonly expiresAtUnixMs: number | null;
+  /** Whether the user signed in with a password of Muster, and not at a provider or by a token. */
+  readonly hasPassword: boolean;
+}
+
+export interface PasswordChange {
+  readonly password: string;
+  readonly newPassword: string;
 }
 
 export class SignIn {
@@ -56,16 +73,50 @@ export class SignIn {
     const person = await this.options.people.signedIn(session);
     if (person !== null) {
       const { name, role, session: found } = person;
-      return { user: name, role, csrfToken: session.csrfToken ?? '', expiresAtUnixMs: found.expiresUnixMs };
+      const hasPassword = isByPassword(found);
+      return {
+        user: name,
+        role,
+        csrfToken: session.csrfToken ?? '',
+        expiresAtUnixMs: found.expiresUnixMs,
+        hasPassword,
+      };
     }
     const caller = await this.options.callers.caller(request);
     if (caller === undefined || whyNotAllowed('viewer', caller) !== null) return null;
     const role = caller.roles.includes('operator') ? 'operator' : 'viewer';
-    return { user: caller.name, role, csrfToken: '', expiresAtUnixMs: null };
+    return { user: caller.name, role, csrfToken: '', expiresAtUnixMs: null, hasPassword: false };
   }
 
   /** Throws an `AppError` with the reason if sign-in fails. */
   async byPassword(request: IncomingMessage, session: RequestSession, name: string, password: string): Promise<void> {
+    const user = await this.verified(request, name, password);
+    if (user === null) throw new AppError('SIGN_IN_REFUSED', 'name or password is wrong', { statusCode: 401 });
+    await this.let(session, user, this.options.people.claimsOf(user));
+  }
+
+  /** A session is bound to its password, so this ends all of the user's, and the caller gets a new one. */
+  async changePassword(request: IncomingMessage, session: RequestSession, change: PasswordChange): Promise<void> {
+    const { people, changeProof, logger } = this.options;
+    const person = await people.signedIn(session);
+    if (person === null) throw new AppError('UNAUTHENTICATED', 'sign in first', { statusCode: 401 });
+    this.checkCsrf(session, request.headers['x-csrf-token']);
+    if (!isByPassword(person.session)) throw notChanged('you signed in at a provider: change your password there');
+    const fault = whyNoPassword(change.newPassword, person.name);
+    if (fault !== null) throw new AppError('BAD_REQUEST', fault, { statusCode: 400 });
+    const user = await this.verified(request, person.name, change.password);
+    if (user === null) throw new AppError('PASSWORD_WRONG', 'the current password is wrong', { statusCode: 403 });
+    const changed = await changeProof(user, await hashPassword(change.newPassword)).catch((err: unknown) => {
+      logger.warn({ err, user: user.name }, 'a password was not changed: the file of users cannot be written');
+      throw notChanged('this gateway cannot write to its file of users: ask its operator to change your password');
+    });
+    if (changed === null) throw notChanged('an operator has just changed your account: sign in again');
+    logger.info({ user: user.name }, 'somebody changed their password');
+    await this.let(session, changed, people.claimsOf(changed));
+  }
+
+  /** Null if name or password is wrong. Every call counts towards the limits of tries. */
+  private async verified(request: IncomingMessage, name: string, password: string): Promise<User | null> {
     const address = this.addressOf(request);
     const judged = await this.options.accounts.judge({ name, password, address }).catch((error: unknown) => {
       this.outcomes.inc({ outcome: 'failed' });
@@ -73,12 +124,12 @@ export class SignIn {
     });
     switch (judged.kind) {
       case 'user':
-        return this.let(session, judged.user, this.options.people.claimsOf(judged.user));
+        return judged.user;
       case 'wrong':
         this.outcomes.inc({ outcome: 'wrong' });
         // Do not log the name: people sometimes type their password there.
         this.options.logger.warn({ address }, 'somebody could not sign in: wrong name or password');
-        throw new AppError('SIGN_IN_REFUSED', 'name or password is wrong', { statusCode: 401 });
+        return null;
       case 'too-many':
         this.outcomes.inc({ outcome: 'refused' });
         this.options.logger.warn({ address, waitMs: judged.waitMs }, 'too many tries to sign in');
@@ -146,6 +197,8 @@ export class SignIn {
     );
   }
 }
+
+const notChanged = (why: string): AppError => new AppError('PASSWORD_NOT_CHANGED', why, { statusCode: 409 });
 
 export class TooManyTries extends AppError {
   readonly waitS: number;

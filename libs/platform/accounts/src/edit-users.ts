@@ -24,13 +24,14 @@ async function editAlone(path: string, edit: (text: string) => string): Promise<
     if (!lock.take()) throw new Error(`another process is changing ${path}: try again`);
     const before = await textOf(path);
     const after = edit(before);
-    if (after !== before) await replace(path, after);
+    if (after !== before) await replaceFile(path, after);
   } finally {
     lock.close();
   }
 }
 
-async function replace(path: string, text: string): Promise<void> {
+/** Readers see the old text or the new one. The file keeps its owner and mode, and a new one is private. */
+export async function replaceFile(path: string, text: string): Promise<void> {
   const draft = `${path}.${randomUUID()}.tmp`;
   try {
     await writeFile(draft, text, { flag: 'wx', mode: 0o600, flush: true });
