@@ -18,7 +18,11 @@ import { findUnreadable } from './boundaries/readability.mjs';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 /** Public modules beside an index, for code that most users of the package must not load. */
-const FURTHER_ENTRIES = new Set(['@muster/gossip-node/protocol', '@muster/service-host/memory']);
+const FURTHER_ENTRIES = new Set([
+  '@muster/gossip-node/protocol',
+  '@muster/service-host/memory',
+  '@muster/service-host/tokens',
+]);
 /** The only folder whose production code may import the Kafka client. */
 const KAFKA_DOOR = join('libs', 'adapters', 'messaging', 'src', 'kafka');
 /** This file sends heartbeats with the user's own copy of the Kafka client, through its public API. */

@@ -68,6 +68,8 @@ function install() {
 
 async function startAll() {
   start('Muster', [commandLine, 'server', '--port', PORTS.muster, '--data', data], {
+    // The link in the message opens without a sign-in. The server listens on loopback, and holds only the example.
+    MUSTER_ACCESS_OPEN: 'true',
     MUSTER_NOTIFY_WEBHOOK_URL: urlOf('inbox'),
   });
   const require = createRequire(join(shop, 'package.json'));

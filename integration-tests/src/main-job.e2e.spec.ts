@@ -23,7 +23,10 @@ afterAll(() => Promise.all([server.close(), inbox.close()]), WAIT_MS);
 /** The distinct answers to some requests through the gateway, each as its status and member. */
 async function answersOf(service: string): Promise<string[]> {
   const ask = async (): Promise<string> => {
-    const answer = await fetch(`${server.url}/svc/${service}/price`, { signal: AbortSignal.timeout(WAIT_MS) });
+    const answer = await fetch(`${server.url}/svc/${service}/price`, {
+      headers: server.headers,
+      signal: AbortSignal.timeout(WAIT_MS),
+    });
     await answer.text();
     return `${answer.status} ${answer.headers.get('x-muster-node')}`;
   };

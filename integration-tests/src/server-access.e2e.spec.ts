@@ -1,4 +1,4 @@
-/** `muster server` beyond loopback, with no other setting. */
+/** Who may use `muster server`, with no other setting. */
 import { execFile } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,65 +8,80 @@ import { programOf, TestServer, SERVER_WAIT_MS as WAIT_MS } from '@muster/test-c
 import { eventually } from '@muster/testing';
 
 let server: TestServer;
-beforeEach(async () => void (server = await TestServer.plan()));
+let home: Record<string, string>;
+beforeEach(async () => {
+  server = await TestServer.plan();
+  home = { XDG_STATE_HOME: join(server.home, 'state') };
+});
 afterEach(() => server.close(), WAIT_MS);
 
 const EVERYWHERE = ['--host', '::'];
-const fileOf = (name: string): string => readFileSync(join(server.home, 'tokens', name), 'utf8').trim();
-const joinLineIn = (output: string): Record<string, string> =>
-  Object.fromEntries([...output.matchAll(/(MUSTER_URL|MUSTER_TOKEN)=(\S+)/g)].map(([, name, value]) => [name, value]));
-const statusOf = async (path: string): Promise<number> => (await fetch(server.url + path)).status;
+const bearer = (token: string) => ({ authorization: `Bearer ${token}` });
+const statusOf = async (path: string, headers = {}): Promise<number> =>
+  (await fetch(server.url + path, { headers })).status;
+
+/** Run from another folder, and without a token. */
+async function muster(...args: string[]): Promise<string> {
+  const where = args.includes('--url') ? [] : ['--data', server.home];
+  const options = { cwd: tmpdir(), env: home };
+  return (await promisify(execFile)(process.execPath, [programOf('cli'), ...args, ...where], options)).stdout.trim();
+}
 
 test(
-  'a new server is closed, its printed line joins a service, and the command line needs no token',
+  'a new server is closed on loopback too, its commands need no token, and its tokens change while it runs',
   async () => {
-    const home = { XDG_STATE_HOME: join(server.home, 'state') };
-    const first = await server.start(home, ...EVERYWHERE);
+    const first = await server.start(home);
     expect([await statusOf('/cluster/status'), await statusOf('/metrics')]).toEqual([401, 401]);
     expect(statSync(join(server.home, 'tokens')).mode & 0o077).toBe(0);
+    expect(first.output).toContain('muster token show agent');
+    expect(first.output).not.toContain(server.tokenOf('agent'));
 
-    server.token = fileOf('viewer');
-    await server.join('billing', joinLineIn(first.output));
-    const muster = (...args: string[]) =>
-      promisify(execFile)(process.execPath, [programOf('cli'), ...args], { cwd: tmpdir(), env: home });
+    await server.join('billing', { MUSTER_TOKEN: await muster('token', 'add', 'billing') });
     await muster('cordon', 'billing', '--url', `http://localhost:${server.port}`);
-    expect((await muster('members', '--data', server.home)).stdout).toContain('cordoned');
+    expect(await muster('members')).toContain('cordoned');
+    expect(await muster('token', 'list')).toMatch(/^billing .* agent of billing +- +billing$/m);
 
-    const body = new URLSearchParams({ name: 'operator', password: fileOf('password') });
+    const password = readFileSync(join(server.home, 'tokens', 'password'), 'utf8').trim();
+    const body = new URLSearchParams({ name: 'operator', password });
     const signedIn = await fetch(`${server.url}/login`, { method: 'POST', body, redirect: 'manual' });
-    const headers = { cookie: signedIn.headers.getSetCookie()[0]?.split(';', 1)[0] ?? '' };
-    expect((await fetch(`${server.url}/cluster/problems`, { headers })).status).toBe(200);
+    const cookie = signedIn.headers.getSetCookie()[0]?.split(';', 1)[0] ?? '';
+    expect(await statusOf('/cluster/problems', { cookie })).toBe(200);
+    await muster('user', 'password', 'operator', '--generate');
+
+    const old = await muster('token', 'show', 'viewer');
+    const stream = (await fetch(`${server.url}/cluster/watch`, { headers: bearer(old) })).text().catch(String);
+    const fresh = await muster('token', 'replace', 'viewer');
+    const answers = () => Promise.all([old, fresh].map((token) => statusOf('/cluster/status', bearer(token))));
+    const answersAre = (wanted: string) => eventually(wanted, answers, (seen) => seen.join() === wanted, WAIT_MS);
+    await answersAre('200,200');
+    await muster('token', 'revoke', old, '--yes');
+    await Promise.all([answersAre('401,200'), stream]);
 
     await first.stop();
-    const onLoopback = await server.start(home);
-    expect(onLoopback.output).not.toContain(fileOf('agent'));
-    expect(await statusOf('/cluster/status')).toBe(401);
+    const second = await server.start(home, ...EVERYWHERE);
+    expect(second.output).not.toContain('tokens/password');
+    expect(await answers()).toEqual([401, 200]);
     await server.answers('/cluster/members/billing', '"isAuthenticated":true');
+    await muster('token', 'revoke', 'billing', '--yes');
+    await server.answers('/cluster/members/billing', '"isAuthenticated":false');
   },
   2 * WAIT_MS,
 );
 
 test(
-  'a folder that ran without tokens refuses, and its two steps close it and keep a service',
+  'a folder that ran open is not closed unasked, says who lacks a token, and keeps a service when it is closed',
   async () => {
-    await (await server.start({})).stop();
-    await expect(server.start({}, ...EVERYWHERE)).rejects.toThrow('MUSTER_ACCESS_OPEN=true');
-
-    const open = await server.start({ MUSTER_ACCESS_OPEN: 'true' }, ...EVERYWHERE);
-    await server.join('billing', joinLineIn(open.output));
-    await open.stop();
+    const open = await server.startOpen(home, ...EVERYWHERE);
+    const [, old] = await Promise.all([server.join('billing'), server.join('orders', { MUSTER_TOKEN: '' })]);
+    const doctor = await muster('doctor').catch((error: { stdout: string }) => error.stdout);
+    expect(doctor.match(/\w+ still lacks/g)).toEqual(['orders still lacks']);
+    await muster('raft', 'snapshot', 'save', join(server.home, 'snapshot'));
+    await Promise.all([old.stop(), open.stop()]);
     await expect(server.start({}, ...EVERYWHERE)).rejects.toThrow('MUSTER_ACCESS_OPEN=false');
 
     await server.start({ MUSTER_ACCESS_OPEN: 'false' }, ...EVERYWHERE);
     expect(await statusOf('/cluster/status')).toBe(401);
-    server.token = fileOf('viewer');
-    const member = await eventually(
-      'the member to show its token',
-      () => server.read('/cluster/members/billing'),
-      (text) => text.includes('"isAuthenticated":true'),
-      WAIT_MS,
-    );
-    expect(member).not.toContain('"status":"DOWN"');
+    expect(await server.answers('/cluster/members/billing', '"isAuthenticated":true')).not.toContain('"status":"DOWN"');
   },
   2 * WAIT_MS,
 );

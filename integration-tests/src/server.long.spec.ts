@@ -56,11 +56,13 @@ test(
 );
 
 test(
-  'it grows to three with its data, and then the first may be lost',
+  'it grows to three with its data and tokens, and then the first may be lost',
   async () => {
     const [one, two, three] = servers;
     const billing = await one.join('billing');
     expect(await one.muster(['cordon', 'billing', '--reason', 'before the growth']).succeeds(WAIT_MS)).toBe(true);
+    const revoked = one.tokenOf('metrics');
+    expect(await one.muster(['token', 'revoke', 'metrics', '--yes']).succeeds(WAIT_MS)).toBe(true);
     await first.stop();
     expect(first.report()).toMatch('exit code 0');
     const grown = async () => ({
@@ -72,9 +74,25 @@ test(
     });
     first = await one.start(await grown());
     await two.start(await grown(), '--number', '2');
-    await three.start(await grown(), '--number', '3');
+    const third = await three.start(await grown(), '--number', '3');
     await three.answers('/cluster/coordinators', '"mayFail":1');
-    for (const { port } of [two, three]) await heardAt(port + 1);
+    for (const server of [two, three]) await heardAt(server);
+    expect(await answersTo(revoked)).toEqual([401, 401, 401]);
+    const leaked = one.tokenOf('metrics');
+    expect(await answersTo(leaked)).toEqual([200, 200, 200]);
+
+    await third.stop();
+    const revoking = two.muster(['token', 'revoke', 'metrics', '--yes']);
+    expect(await revoking.succeeds(WAIT_MS)).toBe(true);
+    expect(revoking.output.match(/Not yet in force at \S+/g)).toEqual([
+      `Not yet in force at http://127.0.0.1:${three.port + 1}`,
+    ]);
+    await three.start(await grown(), '--number', '3');
+    expect(await answersTo(leaked)).toEqual([401, 401, 401]);
+    expect(await answersTo(three.tokenOf('metrics'))).toEqual([200, 200, 200]);
+    await three.answers('/cluster/coordinators', '"mayFail":1');
+    await heardAt(three);
+
     one.muster(['kill', 'coordinator-1']);
     await three.answers('/cluster/members/coordinator-1', '"status":"DOWN"');
     const member = await three.answers('/cluster/members/billing', '"status":"HEALTHY"');
@@ -86,7 +104,14 @@ test(
 );
 
 /** The service knows only the first gateway, and learns of the others from there. */
-function heardAt(port: number): Promise<unknown> {
-  const member = async () => (await fetch(`http://127.0.0.1:${port}/cluster/members/billing`)).text();
+function heardAt({ port, headers }: TestServer): Promise<unknown> {
+  const member = async () => (await fetch(`http://127.0.0.1:${port + 1}/cluster/members/billing`, { headers })).text();
   return eventually('its heartbeats', member, (text) => text.includes('"vitals":{'), WAIT_MS);
 }
+
+const answersTo = (token: string | undefined): Promise<number[]> =>
+  Promise.all(
+    servers.map(
+      async ({ url }) => (await fetch(`${url}/metrics`, { headers: { authorization: `Bearer ${token}` } })).status,
+    ),
+  );

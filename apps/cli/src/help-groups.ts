@@ -2,7 +2,7 @@
 import { type Command, Help } from 'commander';
 
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
-  'Set up Muster:': ['server', 'init', 'user', 'notify', 'zone', 'completion'],
+  'Set up Muster:': ['server', 'init', 'user', 'token', 'notify', 'zone', 'completion'],
   'Run your programs:': ['run', 'lease', 'leases'],
   'Find out what is wrong:': ['problems', 'why', 'doctor', 'status', 'services', 'members', 'groups', 'routes'],
   'Follow changes, or look back:': ['watch', 'wait', 'events', 'history', 'logs', 'replay'],

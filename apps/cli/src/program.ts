@@ -16,6 +16,7 @@ import { declareRun } from './commands/run/declare.js';
 import { declareServer } from './commands/server/declare.js';
 import { declareSetup } from './commands/setup/declare.js';
 import { declareStatus } from './commands/status/declare.js';
+import { declareToken } from './commands/token/declare.js';
 import { declareUser } from './commands/user/declare.js';
 import type { CliContext } from './context.js';
 import { CliError, EXIT, type ExitCode } from './exit-codes.js';
@@ -90,6 +91,7 @@ export function declare(context: CliContext, done: (code: ExitCode) => void): Co
   declareRaft(program, context, done);
   declarePeers(program, context, done);
   declareUser(program, context, done);
+  declareToken(program, context, done);
   declareSetup(program, context, done);
   declareRoles(program, context, done);
   groupHelp(program);

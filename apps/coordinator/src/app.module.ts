@@ -2,6 +2,7 @@
 import { gossipOf } from '@muster/gossip-node';
 import { SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { type DynamicModule, Module } from '@nestjs/common';
+import { AccessModule } from './access/access.module.js';
 import { BeatsModule } from './beats/beats.module.js';
 import { CheckedModule } from './checked/checked.module.js';
 import type { CoordinatorConfig } from './config.js';
@@ -30,6 +31,7 @@ import { StatusModule } from './status/status.module.js';
     LeasesModule,
     EjectionModule,
     LimitsModule,
+    AccessModule,
   ],
   providers: [
     CoordinatorLifecycle,

@@ -35,7 +35,7 @@ const loseAnswer = (page: Page, path: string): Promise<unknown> =>
 (findChromium() || process.env['CI'] ? describe : describe.skip)('in a browser', () => {
   beforeAll(async () => {
     [server, browser] = await Promise.all([TestServer.plan(), launch()]);
-    await server.start({});
+    await server.startOpen({});
     const names = ['alpha', 'beta', 'gamma', 'delta'];
     members = Object.fromEntries(
       await Promise.all(names.map(async (name) => [name, await server.join(name)] as const)),

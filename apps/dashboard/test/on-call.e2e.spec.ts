@@ -28,7 +28,7 @@ describeInBrowser('silences', { count: 21, scene: 'oncall' }, () => {
 
   describe('with a real server', () => {
     let server: TestServer;
-    beforeAll(async () => void (await (server = await TestServer.plan()).start({})));
+    beforeAll(async () => void (await (server = await TestServer.plan()).startOpen({})));
     afterAll(() => server.close());
     const silences = async () => (JSON.parse(await server.read('/cluster/problems')) as ClusterProblems).silences;
 

@@ -20,7 +20,7 @@ afterAll(async () => {
     const [server, api, browser] = await Promise.all([TestServer.plan(), Inbox.open(), launch()]);
     opened.push(() => Promise.all([server.close(), api.close(), browser.close()]));
     api.answer = (response) => void setTimeout(() => response.end(), 250);
-    const running = await server.start({});
+    const running = await server.startOpen({});
     const start = (version: number): Service => {
       const env = {
         API_URL: api.url,
@@ -40,7 +40,7 @@ afterAll(async () => {
     await server.answers('/cluster/problems', 'GET /tax');
     await worse.stop();
     await running.stop();
-    await server.start({});
+    await server.startOpen({});
 
     const { page, complaints } = await open(browser, `${server.url}/ui/services/orders?minutes=15`, {
       viewport: { width: 390, height: 800 },

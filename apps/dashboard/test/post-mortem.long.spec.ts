@@ -31,7 +31,7 @@ let firstLink: string;
 
 const until: typeof untilWithin = (claim, read) => untilWithin(claim, read, WAIT_MS, () => sleep(500));
 const ask = async <T>(path: string): Promise<T> => JSON.parse(await server.read(path)) as T;
-const startServer = (): Promise<Service> => server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url });
+const startServer = (): Promise<Service> => server.startOpen({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url });
 const listed = (): Promise<ClusterProblems> => ask('/cluster/problems');
 const isCalm = async (): Promise<boolean> => (await listed()).problems.length === 0;
 const knownIn = async (line: 'failedShare' | 'perSecond'): Promise<number[]> =>

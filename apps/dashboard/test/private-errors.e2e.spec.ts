@@ -31,7 +31,11 @@ async function start(inbox: Inbox): Promise<string> {
   opened.push(() => rmSync(folder, { recursive: true, force: true }));
   const port = await serverPort();
   const args = [programOf('cli'), 'server', '--port', String(port), '--data', join(folder, 'data')];
-  const server = Service.start('server', args, { MUSTER_NOTIFY_WEBHOOK_URL: inbox.url, MUSTER_NOTIFY_WAIT_MS: '0' });
+  const server = Service.start('server', args, {
+    MUSTER_ACCESS_OPEN: 'true',
+    MUSTER_NOTIFY_WEBHOOK_URL: inbox.url,
+    MUSTER_NOTIFY_WAIT_MS: '0',
+  });
   opened.push(() => server.stop());
   const preload = join(folder, 'register.cjs');
   execFileSync(process.execPath, ['-e', PACK, ROOT, preload], { cwd: ROOT });

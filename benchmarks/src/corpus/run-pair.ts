@@ -82,11 +82,7 @@ export async function setUp(
     deployment.variables['COORDINATOR_URL'] = `http://127.0.0.1:${server.port + 1}`;
     if (fault.hasPeer && application.hasMetrics) deployment.variables['METRICS'] = 'on';
     const kafka = fault.watchesKafka && { KAFKA_BROKERS: new URL(deployment.part('broker').url).host };
-    const access = fleet && { MUSTER_ACCESS_OPEN: 'true' };
-    await server.start(
-      { MUSTER_NOTIFY_WEBHOOK_URL: inbox.url, ...kafka, ...access },
-      ...(fleet ? ['--host', '0.0.0.0'] : []),
-    );
+    await server.startOpen({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url, ...kafka }, ...(fleet ? ['--host', '0.0.0.0'] : []));
     const watch = await Watch.start({ url: server.url, inbox, onMessage, signal });
     return startTestbed({ application, deployment, watch, providerUrl: deployment.parts.provider?.url }, cleanup);
   });

@@ -86,7 +86,7 @@ export function ordinary({ play, steady = PLAYS[play].steady, record: file }: Or
       MUSTER_URL: server.url,
       INTERNET_PORT: String(await internet.listen(cleanup)),
     });
-    await server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url });
+    await server.startOpen({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url });
     const watch = await Watch.start({ url: server.url, inbox, onMessage: printMessage });
     const scenes: Scene[] = [];
     for (const situation of situations) {

@@ -57,7 +57,7 @@ export class Stage {
 
   async open(): Promise<void> {
     await runSql(`create schema ${this.id}; set search_path = ${this.id}; ${TABLES}`);
-    await this.server.start({ MUSTER_NOTIFY_WEBHOOK_URL: this.inbox.url });
+    await this.server.startOpen({ MUSTER_NOTIFY_WEBHOOK_URL: this.inbox.url });
   }
 
   async createTopics(names: readonly string[]): Promise<void> {

@@ -74,7 +74,7 @@ export class Fleet {
     );
     const routesFile = join(this.server.home, 'routes.yaml');
     writeFileSync(routesFile, JSON.stringify({ routes }));
-    this.muster = await this.server.start({
+    this.muster = await this.server.startOpen({
       MUSTER_GATEWAY_ROUTES_FILE: routesFile,
       MUSTER_ACCOUNTS_PROXIES: '127.0.0.1',
       MUSTER_DISCOVERY_DNS_PORT: String(this.place.dnsPort),

@@ -8,7 +8,7 @@ import { CliError, EXIT } from '../exit-codes.js';
 import { readSecret } from '../local-cluster/cluster-secret.js';
 import { findHome } from '../local-cluster/state-file.js';
 import { type ClusterOptions, urlsFor } from './cluster-urls.js';
-import { localTokenFile } from './local-token.js';
+import { localTokenFile, secretOfOpenServer } from './local-token.js';
 
 type Place = Pick<ClusterOptions, 'url' | 'data'>;
 
@@ -39,7 +39,7 @@ export function tokenFor(context: Pick<CliContext, 'env' | 'cwd'>, options: Toke
 
 /**
  * The credential for changing the Raft group; null if there is none. Options take precedence over the environment, and
- * within each the cluster secret over a token. The local cluster's secret comes last.
+ * within each the cluster secret over a token. A server on this machine needs neither.
  */
 export function secretFor(context: CliContext, options: SecretOptions & TokenOptions & Place): string | null {
   const { env, cwd } = context;
@@ -48,7 +48,10 @@ export function secretFor(context: CliContext, options: SecretOptions & TokenOpt
   const file = variableOf(env, 'MUSTER_CLUSTER_SECRET_FILE');
   if (file !== null) return firstSecret(fileText(cwd, 'MUSTER_CLUSTER_SECRET_FILE', file));
   return (
-    variableOf(env, 'MUSTER_CLUSTER_SECRET') ?? tokenFor(context, options) ?? readSecret(findHome(cwd, options.data))
+    variableOf(env, 'MUSTER_CLUSTER_SECRET') ??
+    secretOfOpenServer(context, { urls: urlsFor(context, options), data: options.data }) ??
+    tokenFor(context, options) ??
+    readSecret(findHome(cwd, options.data))
   );
 }
 

@@ -40,7 +40,6 @@ export function diagnose(
     ...ofTopics(reports),
     ...ofReplicas(reports),
     ...ofLag(reports),
-    ...ofAccess(status),
     ...ofRefusedAgents(reports),
     ...ofOpenDoors(reports),
   ];
@@ -264,13 +263,4 @@ function ofRefusedAgents(reports: readonly SelfReport[]): Finding[] {
   if (addresses.length === 0) return [];
   const text = `agents at ${someOf(addresses)} are refused: their token is wrong or missing`;
   return [wrong('access', text, TOKEN_REMEDY)];
-}
-
-/** Open access is no failure, because it takes a setting that says so. */
-function ofAccess({ isExposed }: ClusterStatus): Finding[] {
-  if (isExposed !== true) return ok('access', 'other machines cannot perform operator actions without credentials');
-  const text = 'open by access.open: anyone who reaches the ports can read, and change members';
-  return [
-    { topic: 'access', state: 'ok', text, remedy: 'keep others away, or set tokens: docs/operating/security.md' },
-  ];
 }

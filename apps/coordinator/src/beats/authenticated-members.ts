@@ -13,6 +13,7 @@ export class AuthenticatedMembers {
   private startEndsAtMs: number;
   private readonly claims = new Map<string, Identity & { readonly authorization: string }>();
   private readonly revoked = new Set<string>();
+  private readonly sent = new Map<string, string | undefined>();
 
   constructor(
     private readonly access: Pick<Access, 'isOpen' | 'why'>,
@@ -24,12 +25,18 @@ export class AuthenticatedMembers {
 
   /** Records a beat whose credential was already verified for its node. */
   note({ nodeId, incarnation, service, httpUrl, tags }: Beat, authorization: string | undefined): void {
+    if (this.sent.size < this.membersMax || this.sent.has(nodeId)) this.sent.set(nodeId, authorization);
     if (this.access.isOpen || authorization === undefined) return;
     const known = this.claims.get(nodeId);
     if (known === undefined && this.claims.size >= this.membersMax) return;
     if (known !== undefined && known.incarnation > incarnation) return;
     this.claims.set(nodeId, { incarnation, service, httpUrl, tags, authorization });
     this.revoked.delete(nodeId);
+  }
+
+  /** The `Authorization` of each member's last beat, also where no token is required. */
+  get credentials(): ReadonlyMap<string, string | undefined> {
+    return this.sent;
   }
 
   hasShown(nodeId: string, identity: Identity): boolean {
@@ -66,6 +73,7 @@ export class AuthenticatedMembers {
   }
 
   forget(nodeId: string): void {
+    this.sent.delete(nodeId);
     this.claims.delete(nodeId);
     this.revoked.delete(nodeId);
   }

@@ -21,6 +21,7 @@ export {
   type TopicSpec,
 } from './topics.js';
 export { decode, type Decoded, decodeJson, describeIssues, encode, type Format, whyTooManyValues } from './decoded.js';
+export { ACCESS_PATH, type AccessReport, accessReportSchema, type MemberToken } from './access-report.js';
 export { type Brake, BRAKE_STEPS, type BrakeStep, brakeSchema } from './brake.js';
 export {
   EVIDENCE_CLASSES,

@@ -1,5 +1,5 @@
 /** `muster server` and preloaded services as real processes. */
-import { rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, freePort } from '@muster/testing';
 import { programOf, ROOT, scratchFolder, Service } from './service.js';
@@ -13,7 +13,7 @@ export class TestServer {
   readonly url: string;
   /** The checkout whose `muster` is run from now on. */
   build = ROOT;
-  /** The token with which it is read. */
+  /** The token with which it is read. Default: its own for viewers. */
   token: string | null = null;
   private readonly started: Service[] = [];
 
@@ -41,19 +41,36 @@ export class TestServer {
     return server;
   }
 
+  /** For tests and benchmarks that are not about access, and call the server in many ways. */
+  startOpen(env: Env, ...args: string[]): Promise<Service> {
+    return this.start({ MUSTER_ACCESS_OPEN: 'true', ...env }, ...args);
+  }
+
+  /** One of the tokens that the server has made; undefined if it makes none. */
+  tokenOf(role: 'agent' | 'viewer' | 'metrics' | 'operator'): string | undefined {
+    const file = join(this.home, 'tokens', role);
+    return existsSync(file) ? readFileSync(file, 'utf8').trim() : undefined;
+  }
+
+  /** The headers of a reader. */
+  get headers(): Record<string, string> {
+    const token = this.token ?? this.tokenOf('viewer');
+    return token === undefined ? {} : { authorization: `Bearer ${token}` };
+  }
+
   /** An unchanged program, with `name` as its service and node id. */
   async join(name: string, env: Env = {}, program = EMPTY_ANSWERS): Promise<Service> {
     const file = join(this.home, `${name}.cjs`);
     writeFileSync(file, program);
     const args = ['--require', join(ROOT, 'libs/sdk/agent/dist/register.js'), file];
-    const member = this.run(args, { MUSTER_URL: this.url, MUSTER_SERVICE: name, MUSTER_NODE_ID: name, ...env });
+    const access = { MUSTER_URL: this.url, MUSTER_TOKEN: this.tokenOf('agent') ?? '' };
+    const member = this.run(args, { ...access, MUSTER_SERVICE: name, MUSTER_NODE_ID: name, ...env });
     await this.answers(`/cluster/members/${name}`, '"status":"HEALTHY"');
     return member;
   }
 
   async read(path: string): Promise<string> {
-    const headers: Record<string, string> = this.token === null ? {} : { authorization: `Bearer ${this.token}` };
-    return (await fetch(this.url + path, { headers, signal: AbortSignal.timeout(10_000) })).text();
+    return (await fetch(this.url + path, { headers: this.headers, signal: AbortSignal.timeout(10_000) })).text();
   }
 
   answers(path: string, text: string): Promise<string> {

@@ -22,6 +22,7 @@ import { ofMixtures } from '../../terminal/mixture-findings.js';
 import { cutFindings, listCauses } from '../../terminal/one-screen.js';
 import { ofReceivers, ofTeams } from '../../terminal/receiver-findings.js';
 import { ofWithheld } from '../../terminal/withheld-findings.js';
+import { findAccess } from './doctor-access.js';
 import { findUncountedWork } from './doctor-coverage.js';
 import { isGroups } from './groups.js';
 
@@ -52,6 +53,7 @@ export async function runDoctor(context: CliContext, options: ClusterOptions, se
   const findings = [
     ...diagnoseLocal(processes),
     ...diagnose(status, raft, reports, context.nowUnixMs()),
+    ...(await findAccess(context, { urls, data: options.data, token }, status, raft)),
     ...ofMixtures(Object.values(status.membership)),
     ...ofGroups(groups, living),
     ...ofLimits(reports, problems),

@@ -42,7 +42,8 @@ export async function runServer(context: CliContext, flags: ServerFlags): Promis
     releases.push(() => removeState(home));
     await refuseTakenPorts(settings);
     const secret = clusterSecrets(config.cluster)()[0] ?? secretOf(home);
-    const access = await prepareAccess(settings, secret, context.ask !== null);
+    const access = await prepareAccess(context, settings, secret);
+    releases.push(() => access.close());
     releases.push(linkServer(context.env, settings.port, home));
     const sockets = socketFolder(home);
     releases.push(() => sockets.remove());
@@ -55,7 +56,7 @@ export async function runServer(context: CliContext, flags: ServerFlags): Promis
     const ownRolesFile = access.kind === 'own' ? tokenFileOf(home, 'roles') : null;
     const machine = { hostname: hostname(), address: findAddress() };
     const plan = planServer(settings, { ...machine, secret, busSocket, ownRolesFile, programOf: programs.pathOf });
-    const summary = summaryOf(settings, plan, access);
+    const summary = async (): Promise<string[]> => summaryOf(settings, plan, await access.facts());
     return await supervise(context, settings, { ...plan, summary }, join(sockets.folder, 'control.sock'));
   } catch (error) {
     if (error instanceof ConfigError) throw new CliError(EXIT.usage, error.problems.join('\n'));
@@ -81,7 +82,7 @@ async function refuseTakenPorts({ host, port }: ServerSettings): Promise<void> {
 async function supervise(
   context: CliContext,
   settings: ServerSettings,
-  { gateway, coordinator, summary }: ServerPlan & { readonly summary: readonly string[] },
+  { gateway, coordinator, summary }: ServerPlan & { readonly summary: () => Promise<readonly string[]> },
   controlSocket: string,
 ): Promise<ExitCode> {
   // Resolves with the fault, or with null for a requested stop.
@@ -122,7 +123,11 @@ async function supervise(
   const started = cluster.start().catch((error: unknown) => end(messageOf(error)));
   const isReady = await Promise.race([ended.then(() => false), started.then(() => true)]);
   clearTimeout(late);
-  if (isReady) context.terminal.print(...summary);
+  if (isReady)
+    await summary().then(
+      (lines) => context.terminal.print(...lines),
+      (error: unknown) => end(messageOf(error)),
+    );
   const fault = await ended;
   await cluster.stop(context.stopAtOnce, () => undefined);
   await control.close();

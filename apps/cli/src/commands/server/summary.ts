@@ -1,21 +1,19 @@
 /** What a server prints once it is ready. Pure. */
 import { dirname } from 'node:path';
+import { FIRST_USER } from '@muster/accounts';
 import { tokenFileOf } from '../../local-cluster/server-tokens.js';
+import { quoted } from '../../terminal/quoted.js';
 import type { ServerPlan } from './plan.js';
-import { FIRST_USER, type PreparedAccess } from './prepare-access.js';
+import type { AccessFacts } from './prepare-access.js';
 import type { ServerSettings } from './settings.js';
 
 export function summaryOf(
   { port, home, kafka }: ServerSettings,
   { publicUrl }: ServerPlan,
-  { kind, agentToken, hasPassword }: PreparedAccess,
+  { kind, agentToken, hasPassword }: AccessFacts,
 ): string[] {
-  const tokens = {
-    local: '',
-    given: '',
-    open: ` MUSTER_TOKEN=${agentToken}`,
-    own: ` MUSTER_TOKEN=${agentToken ?? `<the file ${tokenFileOf(home, 'agent')}>`}`,
-  };
+  const hasTokens = kind === 'own' || kind === 'open';
+  const token = hasTokens ? ` MUSTER_TOKEN=${agentToken ?? `$(muster token show agent --data ${quoted(home)})`}` : '';
   const access = {
     local: 'this machine only; see docs/basics/install.md to let others in',
     given: 'by the tokens or certificates of your settings',
@@ -26,7 +24,7 @@ export function summaryOf(
     'Muster is ready.',
     `  page      ${publicUrl}`,
     ...(hasPassword ? [`  sign in   as ${FIRST_USER}, with the password in ${tokenFileOf(home, 'password')}`] : []),
-    `  services  MUSTER_URL=${publicUrl}${tokens[kind]}`,
+    `  services  MUSTER_URL=${publicUrl}${token}`,
     `            they also connect to port ${port + 1}`,
     ...(kafka === null ? [] : [`  Kafka     ${kafka}`]),
     `  data      ${home}`,

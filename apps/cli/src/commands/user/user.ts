@@ -1,5 +1,4 @@
 /** `muster user`: edits the file of users, which gateways reload within a second. */
-import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import {
@@ -10,6 +9,7 @@ import {
   hashPassword,
   isApiKeyUser,
   readUsers,
+  removeStalePassword,
   textOf,
   type User,
   userName,
@@ -22,8 +22,7 @@ import { messageOf } from '@muster/base';
 import { variableOf } from '@muster/config';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
-import { SERVER_PORT, serverAt } from '../../local-cluster/running-servers.js';
-import { findHome } from '../../local-cluster/state-file.js';
+import { dataFolderOf } from '../../options/data-folder.js';
 
 export interface UserOptions {
   readonly file?: string | undefined;
@@ -52,11 +51,7 @@ const FILE_VARIABLE = 'MUSTER_ACCOUNTS_USERS_FILE';
 export function usersFile({ env, cwd }: CliContext, { file, data }: UserOptions): string {
   const named = file ?? variableOf(env, FILE_VARIABLE);
   if (named !== null) return resolve(cwd, named);
-  const folder = data === undefined ? variableOf(env, 'MUSTER_NODE_DATA_DIR') : null;
-  if (folder !== null) return join(resolve(cwd, folder), 'users');
-  const home = findHome(cwd, data);
-  const server = data === undefined && !existsSync(home) ? serverAt(env, SERVER_PORT) : null;
-  return join(server?.home ?? home, 'users');
+  return join(dataFolderOf({ env, cwd }, data), 'users');
 }
 
 export async function runUserAdd(context: CliContext, options: AddOptions): Promise<ExitCode> {
@@ -202,9 +197,12 @@ function parsed(path: string, text: string): readonly User[] {
 }
 
 async function change(path: string, edit: (text: string) => string): Promise<void> {
-  await editUsers(path, edit).catch((error: unknown) => {
+  try {
+    await editUsers(path, edit);
+    await removeStalePassword(path);
+  } catch (error) {
     throw failed(path, error);
-  });
+  }
 }
 
 const failed = (path: string, error: unknown): CliError =>

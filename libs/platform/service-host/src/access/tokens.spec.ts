@@ -74,3 +74,11 @@ test('the secret of the cluster grants all, and what coordinators bring each oth
   expect(grantFor(tokens, `Bearer ${secret}`)?.roles).toContain('operator');
   expect(grantFor(tokens, `Bearer ${coordinatorToken(secret)}`)?.roles).toEqual(['agent', 'viewer']);
 });
+
+test('a pin counts for nothing, in the file and in the header', () => {
+  const [pinned, otherwise] = [`${TOKEN}~${'a'.repeat(32)}`, `${TOKEN}~${'b'.repeat(32)}`];
+  for (const listed of [TOKEN, pinned])
+    for (const sent of [TOKEN, pinned, otherwise])
+      expect(grants(`agent ${listed}`, `Bearer ${sent}`)?.roles).toEqual(['agent']);
+  expect(readTokens(`agent short~${'a'.repeat(32)}`).kind).toBe('unreadable');
+});

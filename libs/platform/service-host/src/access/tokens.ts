@@ -6,6 +6,7 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { listedLines, passOfDigest } from '@muster/config';
 import { listOwnNames, OWN_SERVICES, serviceSchema } from '@muster/contracts';
+import { withoutPin } from '@muster/net';
 
 /**
  * `agent`: beats and direct lanes. `viewer`: protected reads. `writer`: protected posts of log records. `operator`:
@@ -39,6 +40,7 @@ export type ReadTokens =
   | { readonly kind: 'unreadable'; readonly problems: readonly string[] };
 
 export const TOKEN_CHARACTERS_MIN = 16;
+const ID_BYTES = 4;
 const NODE = /^[A-Za-z0-9._-]{0,127}[A-Za-z0-9._*-]$/;
 const NAME = /^[\p{L}\p{N}._@-]{1,48}$/u;
 
@@ -57,7 +59,7 @@ export function readTokens(text: string): ReadTokens {
       problems.push(
         `line ${number} is not of the form 'ROLE TOKEN', with one or more of ${ROLES.join(', ')}, and optionally agent:NODE, service:NAME (for an agent) and name:NAME, joined by commas`,
       );
-    else if (token.length < TOKEN_CHARACTERS_MIN)
+    else if (withoutPin(token).length < TOKEN_CHARACTERS_MIN)
       problems.push(`line ${number} has a token of fewer than ${TOKEN_CHARACTERS_MIN} characters`);
     else tokens.push({ ...grant, digest: digestOf(token) });
   }
@@ -65,7 +67,8 @@ export function readTokens(text: string): ReadTokens {
   return problems.length === 0 ? { kind: 'tokens', tokens } : { kind: 'unreadable', problems };
 }
 
-function grantOf(text: string): Grant | null {
+/** What the first field of a line grants; null if it is malformed. */
+export function grantOf(text: string): Grant | null {
   const roles: Role[] = [];
   const nodes: string[] = [];
   const services: string[] = [];
@@ -148,4 +151,8 @@ export const tokensOfSecret = (secret: string): readonly Token[] => [
 export const coordinatorToken = (secret: string): string =>
   createHmac('sha256', secret).update('muster: agent of a coordinator').digest('base64url');
 
-const digestOf = (text: string): Buffer => createHash('sha256').update(text).digest();
+/** A pin is for the client alone, so a token is the same with and without it. */
+export const digestOf = (token: string): Buffer => createHash('sha256').update(withoutPin(token)).digest();
+
+/** Names a token to people without revealing it. */
+export const idOfToken = (token: string): string => digestOf(token).toString('hex', 0, ID_BYTES);
