@@ -7,7 +7,7 @@
  */
 import { Agent } from '@muster/agent';
 import { onTimers, type Timers } from '@muster/base';
-import { accessModeOf } from '@muster/config';
+import { accessModeOf, coordinatorTls } from '@muster/config';
 import { isLive, type Logger, type MessageBus, type RaftPeer } from '@muster/contracts';
 import { type AgreedView, Observer, type ObserverOptions } from '@muster/evidence';
 import { formatSymptom, worstSymptom } from '@muster/explain';
@@ -395,7 +395,7 @@ export class Coordinator {
       // No lane to ourselves: our own beats are delivered locally.
       coordinators: () => this.others(),
       token: () => this.token(),
-      tls: config.tls,
+      tls: coordinatorTls(config),
       knownIncarnation: () => this.detection.incarnation(nodeId),
       // No worker thread: while the main loop is stalled, this coordinator judges nobody, so there is nobody to report
       // to.

@@ -1,7 +1,7 @@
 /** Opens the coordinator, and makes its parts injectable in every module. */
 import { resolve } from 'node:path';
 import { systemTimers, TIMERS, type Timers } from '@muster/base';
-import { coordinatorAddresses } from '@muster/config';
+import { coordinatorAddresses, coordinatorTls } from '@muster/config';
 import type { MessageBus } from '@muster/contracts';
 import { Lanes } from '@muster/lane-server';
 import { coordinatorBus, type KafkaOwnership, MESSAGE_BUS, MessagingModule, WITHOUT_KAFKA } from '@muster/messaging';
@@ -61,7 +61,11 @@ const CREDENTIALS: FactoryProvider[] = [
       return credentials;
     },
   },
-  { provide: ClientTls, inject: [SERVICE_CONFIG], useFactory: ({ tls }: CoordinatorConfig) => new ClientTls(tls) },
+  {
+    provide: ClientTls,
+    inject: [SERVICE_CONFIG],
+    useFactory: (config: CoordinatorConfig) => new ClientTls(coordinatorTls(config)),
+  },
 ];
 
 const part = (provide: InjectionToken, name: keyof Coordinator): FactoryProvider => ({

@@ -1,6 +1,7 @@
 /** Asks some gateways and coordinators in turn, until one gives a usable answer. */
 import { messageOf } from '@muster/base';
 import type { ClusterStatus } from '@muster/contracts';
+import { noWeakerThan } from '@muster/net';
 import { CliError, EXIT } from '../exit-codes.js';
 import { getJson, isOverloaded, type JsonAnswer, type Token } from './http-json.js';
 import { tokenAt } from './token-rule.js';
@@ -102,7 +103,9 @@ export async function coordinatorsBehind(url: string, token?: Token): Promise<st
     const { body } = await getJson(`${url}/cluster/status`, ANSWER_MS_MAX, { token });
     if (!looksLikeStatus(body)) return [];
     return Object.values(body.membership).flatMap(({ service, status, httpUrl }) =>
-      service === 'coordinator' && status !== 'DOWN' && status !== 'LEFT' && httpUrl !== null ? [httpUrl] : [],
+      service === 'coordinator' && status !== 'DOWN' && status !== 'LEFT' && httpUrl !== null
+        ? [noWeakerThan(url, httpUrl)]
+        : [],
     );
   } catch {
     return [];

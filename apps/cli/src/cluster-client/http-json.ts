@@ -1,6 +1,6 @@
 /** The requests of a command, with the certificates that were named for it. */
 import { systemTimers, type Timers } from '@muster/base';
-import { bearer, exchange, type HttpAnswer, type TlsConnectOptions } from '@muster/net';
+import { exchange, type HttpAnswer, type TlsConnectOptions } from '@muster/net';
 
 /** For all requests of this process; see `useTlsFiles`. */
 let tls: TlsConnectOptions = {};
@@ -48,11 +48,10 @@ export async function sendJson(
     ...USER_AGENT,
     accept: 'application/json',
     ...(body && { 'content-type': 'application/json' }),
-    ...bearer(token),
   };
   const text = body === undefined ? '' : JSON.stringify(body);
   const onConnected = (): void => onStatus?.(0);
-  const answer = await exchange(url, { method, headers, body: text, tls, timeoutMs, bytesMax, onConnected });
+  const answer = await exchange(url, { method, headers, body: text, token, tls, timeoutMs, bytesMax, onConnected });
   onStatus?.(answer.status);
   return jsonIn(answer, url);
 }
@@ -84,7 +83,7 @@ export const postJson = (url: string, body: object, timeoutMs: number, token?: T
   sendJson('POST', url, timeoutMs, { body, token });
 
 export async function getText(url: string, timeoutMs: number, token?: Token): Promise<TextAnswer> {
-  const options = { headers: { ...USER_AGENT, ...bearer(token) }, tls, timeoutMs, bytesMax: BODY_BYTES_MAX };
+  const options = { headers: USER_AGENT, token, tls, timeoutMs, bytesMax: BODY_BYTES_MAX };
   const { status, headers, text } = await exchange(url, options);
   const clockUnixMs = Date.parse(headers.date ?? '');
   return { status, text, clockUnixMs: Number.isNaN(clockUnixMs) ? null : clockUnixMs };

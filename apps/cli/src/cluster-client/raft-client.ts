@@ -1,6 +1,7 @@
 /** Collects the Raft status of every coordinator. */
 import { messageOf } from '@muster/base';
 import type { RaftPeer, RaftStatus } from '@muster/contracts';
+import { noWeakerThan } from '@muster/net';
 import type { CliError } from '../exit-codes.js';
 import { clusterRefuses, coordinatorsBehind, noCluster } from './cluster-client.js';
 import { getJson, type Token } from './http-json.js';
@@ -37,7 +38,9 @@ export async function readRaft(urls: readonly string[], token?: Token): Promise<
   const answering = first.filter(({ status, why }) => status !== null || why === NO_COORDINATOR).map(({ url }) => url);
   const behind = (await Promise.all(answering.map((url) => coordinatorsBehind(url, token)))).flat();
   // Raft peers know the secret, so they may receive the token. Addresses in the membership are untrusted.
-  const peers = first.flatMap(({ status }) => status?.peers.map(({ httpUrl }) => httpUrl) ?? []);
+  const peers = first.flatMap(
+    ({ url, status }) => status?.peers.map(({ httpUrl }) => noWeakerThan(url, httpUrl)) ?? [],
+  );
   const others = new Set(
     [...behind, ...peers].map((url) => url.replace(/\/+$/, '')).filter((url) => !urls.includes(url)),
   );

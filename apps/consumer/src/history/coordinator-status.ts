@@ -1,7 +1,7 @@
 /** Reads the cluster status from the first coordinator that has a quorum. */
-import { coordinatorAddresses, tokenSource } from '@muster/config';
+import { coordinatorAddresses, coordinatorTls, tokenSource } from '@muster/config';
 import { type ClusterStatus, clusterStatusSchema } from '@muster/contracts';
-import { bearer, ClientTls, exchange, type HttpAnswer } from '@muster/net';
+import { ClientTls, exchange, type HttpAnswer } from '@muster/net';
 import type { ConsumerConfig } from '../config.js';
 import { reasonOf } from '../database/error-facts.js';
 
@@ -12,10 +12,10 @@ const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 export function coordinatorStatus(
   config: Pick<ConsumerConfig, 'access' | 'cluster' | 'tls'>,
 ): () => Promise<ClusterStatus> {
-  const tls = new ClientTls(config.tls);
+  const tls = new ClientTls(coordinatorTls(config));
   const currentToken = tokenSource(config.access);
   return async () => {
-    const options = { headers: bearer(currentToken()), timeoutMs: ANSWER_MS_MAX, bytesMax: ANSWER_BYTES_MAX };
+    const options = { token: currentToken(), timeoutMs: ANSWER_MS_MAX, bytesMax: ANSWER_BYTES_MAX };
     const faults: string[] = [];
     for (const url of await coordinatorAddresses(config.cluster.coordinators)) {
       try {

@@ -20,7 +20,7 @@ export class GroupCredentials {
 
   /** Throws a `ConfigError` if a file is unusable. */
   constructor({ cluster, raft, tls }: Pick<CoordinatorConfig, 'cluster' | 'raft' | 'tls'>, logger: Logger) {
-    this.allowPlain = tls.allowPlain;
+    this.allowPlain = raft.tlsAllowPlain ?? tls.allowPlain;
     this.known = clusterSecrets(cluster, {
       onChange: (secrets) => {
         logger.info({ secrets: secrets.length }, 'the secrets of the cluster were reloaded');

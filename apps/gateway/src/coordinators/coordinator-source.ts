@@ -1,6 +1,6 @@
 /** Members as coordinators agree on them: the default. */
 import { memberOptions } from '@muster/agent';
-import { coordinatorSource as addressSource, tokenSource } from '@muster/config';
+import { coordinatorSource as addressSource, coordinatorTls, tokenSource } from '@muster/config';
 import { gossipOf } from '@muster/gossip-node';
 import { memberBus } from '@muster/messaging';
 import { ClientTls } from '@muster/net';
@@ -20,8 +20,8 @@ export async function coordinatorSource(config: GatewayConfig, host: ServiceHost
   const { metrics, logger } = host;
   const { quorumDoubtMs, watchSilenceMs, cacheSaveMs } = config.gateway;
   const coordinators = addressSource(config.cluster.coordinators);
-  const tls = new ClientTls(config.tls);
   const token = tokenSource(config.access);
+  const tls = new ClientTls(coordinatorTls(config, token()));
   const gossip = await gossipOf(config, host);
   const bus = memberBus({ config, host }, token);
   const cache = await createViewCache({
@@ -47,7 +47,7 @@ export async function coordinatorSource(config: GatewayConfig, host: ServiceHost
     gossip === null
       ? agreed
       : new GossipView({ agreed, rumours: () => gossip.rumours(), cluster, hasTokens, quorumDoubtMs, metrics, logger });
-  const stored = new StoredEvents(tls, config.access.openReads ? undefined : token);
+  const stored = new StoredEvents(new ClientTls(config.tls), config.access.openReads ? undefined : token);
   const reads = new OverviewReads({
     nodeId: host.nodeId,
     httpUrl: host.httpUrl,

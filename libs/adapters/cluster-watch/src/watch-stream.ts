@@ -1,6 +1,6 @@
 /** One connection to `/cluster/watch`: opens it, reads its events in order, and notices when it falls silent. */
 import type { IncomingMessage } from 'node:http';
-import { bearer, connectionFault, requestOf, type TlsConnectOptions } from '@muster/net';
+import { connectionFault, sendRequest, type TlsConnectOptions } from '@muster/net';
 import { createParser } from 'eventsource-parser';
 import { whyRefused, whyUnreached } from './stream-faults.js';
 
@@ -26,8 +26,7 @@ export interface WatchStreamOptions {
 export function readWatchStream(options: WatchStreamOptions): Promise<string> {
   const { url, token, tls, silenceMs, signal } = options;
   return new Promise((resolve) => {
-    const headers = { accept: 'text/event-stream', ...bearer(token) };
-    const request = requestOf(url.protocol)(url, { ...tls, agent: false, headers });
+    const request = sendRequest(url, { token, tls, headers: { accept: 'text/event-stream' } });
     let chunks = 0;
     // If this process was stalled, events may wait unread in the socket. They are read before silence is reported.
     const silence = setTimeout(() => {
@@ -55,7 +54,6 @@ export function readWatchStream(options: WatchStreamOptions): Promise<string> {
       answer.on('data', () => (chunks++, silence.refresh()));
       readEvents(answer, options.onEvent, end);
     });
-    request.end();
   });
 }
 

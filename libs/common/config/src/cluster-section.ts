@@ -28,6 +28,14 @@ const fields = z.strictObject({
   secretFile: z.string().min(1).optional().meta({
     doc: 'File that contains the secret instead, so that it can be [replaced](../operating/security.md#replace-the-secret-of-the-cluster) without downtime. One secret per line: the first is used, and all are accepted. Reloaded when it changes.',
   }),
+  pin: z
+    .string()
+    .regex(/^[0-9a-f]{32}$/, 'must be the 32 digits after "~" in a token that `muster server` has printed')
+    .optional()
+    .meta({
+      doc: 'Pins the [certificate authority of a server](../operating/tls.md): calls to coordinators then use TLS, and accept that authority. `muster server` sets it.',
+      defaultDoc: 'the pin of `access.token`, if that has one',
+    }),
   enabled: z.boolean().optional().meta({
     doc: 'If false, the gateway runs alone and keeps its members in `node.dataDir`. True has no effect beyond that of `cluster.backend`.',
     defaultDoc: 'whether there are coordinators or a backend',

@@ -10,6 +10,8 @@ export { closeEmptyFolder, makePrivateFolder } from './private-folder.js';
 export { tokenSource } from './access-section.js';
 export { clusterSecrets, type ClusterSecretsOptions } from './cluster-secrets.js';
 export { coordinatorAddresses, coordinatorSource, type Lookup } from '@muster/net';
+export { coordinatorTls } from './coordinator-tls.js';
+export { hasOwnSections } from './own-sections.js';
 export { ConfigError } from './config-error.js';
 export { type ConfigSource, loadConfig } from './load-config.js';
 export { describeConfig, type SettingDescription } from './describe-config.js';

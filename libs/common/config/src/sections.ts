@@ -74,6 +74,11 @@ const node = z.strictObject({
       doc: 'Host name or address under which others reach this member.',
       defaultDoc: '`127.0.0.1` when `http.host` is a loopback address, else the host name',
     }),
+  advertiseScheme: z.enum(['http', 'https']).optional().meta({
+    doc: 'Scheme of the address that this member announces. `muster server` sets `http` when it takes both, so that callers without its authority keep working.',
+    defaultDoc: '`https` with `tls.certFile`, else `http`',
+    range: 'http, https',
+  }),
   probePort: z.int().min(0).max(65_535).default(0).meta({
     doc: 'Port on which this member answers probes; 0 takes any free one. Fix it where a [firewall](../operating/production.md#firewalls) or a mesh has to name it. If it is taken, the member warns and takes a free one.',
     range: '0 to 65535',
@@ -233,6 +238,10 @@ const raft = z.strictObject({
     .optional()
     .meta({ doc: 'PEM file of the certificate of this coordinator, which names its node id.' }),
   tlsKeyFile: z.string().min(1).optional().meta({ doc: 'PEM file of the key of this coordinator.' }),
+  tlsAllowPlain: z.boolean().optional().meta({
+    doc: 'Whether the Raft port also talks to coordinators without TLS.',
+    defaultDoc: '`tls.allowPlain`',
+  }),
 });
 
 export const LOG_SETTING_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;

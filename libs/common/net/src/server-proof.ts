@@ -54,5 +54,5 @@ export function whyUnproven(socket: TLSSocket, pin: string): Error | null {
   }
   const { validFrom, validTo } = signed.certificate;
   if (Date.parse(validFrom) <= Date.now() && Date.now() <= Date.parse(validTo)) return null;
-  return Object.assign(new Error('certificate has expired'), { code: 'CERT_HAS_EXPIRED' });
+  return Object.assign(new Error('certificate has expired'), { code: 'ERR_TLS_CERT_EXPIRED' });
 }

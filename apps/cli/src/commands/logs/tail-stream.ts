@@ -4,7 +4,7 @@ import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { messageOf } from '@muster/base';
 import type { StoredLog } from '@muster/contracts';
-import { bearer, connectionFault, requestOf } from '@muster/net';
+import { connectionFault, type SendOptions, sendRequest } from '@muster/net';
 import { createParser } from 'eventsource-parser';
 import { tlsInUse } from '../../cluster-client/http-json.js';
 import { CliError, EXIT } from '../../exit-codes.js';
@@ -38,7 +38,7 @@ export async function* followTail(api: LogApi, query: string, signal: AbortSigna
     });
     try {
       const response = await api.first((base, token) =>
-        open(`${base}/tail?${query}`, { ...resume, ...bearer(token) }, signal),
+        open(`${base}/tail?${query}`, { headers: resume, token }, signal),
       );
       for await (const chunk of response.setEncoding('utf8')) {
         parser.feed(chunk as string);
@@ -56,15 +56,19 @@ export async function* followTail(api: LogApi, query: string, signal: AbortSigna
   }
 }
 
-async function open(url: string, headers: Record<string, string>, signal: AbortSignal): Promise<IncomingMessage> {
+async function open(
+  url: string,
+  { headers, token }: Pick<SendOptions, 'headers' | 'token'>,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
   signal.throwIfAborted();
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const options = { ...tlsInUse(), agent: false, headers: { accept: 'text/event-stream', ...headers } };
-    const request = requestOf(new URL(url).protocol)(url, { ...options, timeout: QUIET_MS_MAX }, resolve);
+    const options = { tls: tlsInUse(), token, headers: { accept: 'text/event-stream', ...headers } };
+    const request = sendRequest(url, { ...options, timeout: QUIET_MS_MAX }).on('response', resolve);
     const end = (): void => void request.destroy(new Error(`no answer for ${QUIET_MS_MAX / 1000} s`));
     signal.addEventListener('abort', end);
     request.on('timeout', end).on('close', () => signal.removeEventListener('abort', end));
-    request.on('error', (error) => reject(new Error(connectionFault(error), { cause: error }))).end();
+    request.on('error', (error) => reject(new Error(connectionFault(error), { cause: error })));
   });
   if (response.headers['content-type']?.startsWith('text/event-stream') === true) return response;
   throw new Refusal(response.statusCode ?? 0, await json(response).catch(() => null));

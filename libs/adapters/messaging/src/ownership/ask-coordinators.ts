@@ -1,5 +1,5 @@
 /** Asks the coordinators of a service under which owner they use Kafka. */
-import { bearer, type ClientTls, coordinatorAddresses, exchange } from '@muster/net';
+import { type ClientTls, coordinatorAddresses, exchange } from '@muster/net';
 import { KAFKA_USE_PATH, type KafkaUse } from './kafka-use.js';
 import type { MemberFacts } from './owner-rules.js';
 
@@ -16,7 +16,7 @@ export async function askCoordinators(
   tls: ClientTls,
 ): Promise<Answer> {
   const ask = async (url: string): Promise<Answer> => {
-    const options = { headers: bearer(token), timeoutMs: ANSWER_MS_MAX, bytesMax: ANSWER_BYTES_MAX };
+    const options = { token, timeoutMs: ANSWER_MS_MAX, bytesMax: ANSWER_BYTES_MAX };
     const { status, text } = await exchange(url.replace(/\/$/, '') + KAFKA_USE_PATH, {
       ...options,
       tls: tls.connect(),

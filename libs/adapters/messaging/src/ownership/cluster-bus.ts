@@ -16,7 +16,11 @@ import { type CoordinatorGroup, TopicClaim } from './topic-claim.js';
 
 export interface ClusterBusParts extends ServiceBusParts {
   readonly config: ServiceBusParts['config'] & {
-    readonly cluster: { readonly name: string; readonly coordinators: readonly string[] };
+    readonly cluster: {
+      readonly name: string;
+      readonly coordinators: readonly string[];
+      readonly pin?: string | undefined;
+    };
     readonly node: { readonly dataDir: string };
     readonly tls: ClientTlsOptions;
   };
@@ -40,7 +44,7 @@ export function memberBus(parts: ClusterBusParts, token: () => string | undefine
   if (gated === null) return serviceBus(parts);
   const { bus, gate, marks } = gated;
   const { cluster, kafka, node } = parts.config;
-  const tls = new ClientTls(parts.config.tls);
+  const tls = new ClientTls({ ...parts.config.tls, pin: cluster.pin });
   const memory = new OwnerMemory(node.dataDir, [cluster.name, ...cluster.coordinators.toSorted()], parts.host.logger);
   gate.start(async (current): Promise<Verdict | null> => {
     const found = await marks.read();

@@ -25,6 +25,7 @@ export interface MemberConfig {
   readonly heartbeat: { readonly intervalMs: number };
   readonly http: { readonly host: string };
   readonly tls?: AgentOptions['tls'];
+  readonly cluster?: { readonly pin?: string | undefined };
 }
 
 export interface MemberParts {
@@ -62,7 +63,7 @@ export const memberOptions = (parts: MemberParts): MemberAgentOptions => {
     bus,
     coordinators,
     token,
-    tls: config.tls,
+    tls: { ...config.tls, pin: config.cluster?.pin },
     heartbeat: config.heartbeat,
     probe: { host: config.http.host, port: config.node.probePort },
     // Requests are not counted: producers and consumers count their own operations, and a gateway only passes errors
