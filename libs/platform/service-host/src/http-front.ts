@@ -27,6 +27,7 @@ import { deadlineOf } from './stop-deadlines.js';
 import { type Relayed, relayRequest, relayUpgrade, socketOf, type ToMain } from './threads/relay.js';
 import { type ClientCerts, whyUncertified } from './tls/callers.js';
 import { httpsServer } from './tls/https-server.js';
+import { PlainCallers } from './tls/plain-callers.js';
 import { TurnLimit } from './turn-limit.js';
 
 /** Gets a request before the application; true means that it has taken it, false that it left it untouched. */
@@ -115,6 +116,8 @@ export class HttpFront {
   private readonly beneathTls = new Set<Socket>();
   private readonly idle: IdleConnections;
   private readonly closes = new TurnLimit(CLOSES_PER_TURN, systemTimers);
+  /** Null unless the service takes both TLS and plain HTTP. */
+  private readonly plainCallers: PlainCallers | null;
   private threads: FrontThreads | null = null;
   private inThread: InThread | null = null;
   /** Connections that another thread accepted. Closing the server does not wait for them. */
@@ -127,6 +130,7 @@ export class HttpFront {
     idleConnectionsMax = IDLE_CONNECTIONS_MAX,
   ) {
     this.idle = new IdleConnections(idleConnectionsMax);
+    this.plainCallers = tls?.allowPlain ? new PlainCallers() : null;
     const listener: RequestListener = (request, response) => {
       this.track(request.socket, response);
       toOriginForm(request);
@@ -186,6 +190,7 @@ export class HttpFront {
 
   identify(identity: FrontIdentity): void {
     this.identity = identity;
+    if (this.inThread === null) this.plainCallers?.register(identity.metrics);
     this.durations = new Histogram({
       name: 'http_request_duration_seconds',
       help: 'Time from the head of a request to the end of its answer, by method and status; data path and health answers not included.',
@@ -214,6 +219,7 @@ export class HttpFront {
       this.idle.busy(request.socket);
       toOriginForm(request);
       if (this.inThread?.takes(request) === false) return relayUpgrade(request, stream, head, this.inThread.toMain);
+      this.plainCallers?.note(request);
       const refuse = this.refusalOf(request, true);
       if (refuse === null) return handler(request, stream, head);
       stream.on('error', () => stream.destroy());
@@ -362,6 +368,7 @@ export class HttpFront {
 
   private route(request: IncomingMessage, response: ServerResponse): void {
     if (this.drainsSinceMs !== null) response.setHeader('Connection', 'close');
+    this.plainCallers?.note(request);
     const path = pathOf(request.url ?? '/');
     // Only local callers, such as container health checks, may skip TLS.
     const mayAskSelf = !this.isPlainHere(request.socket) || isLoopback(unmappedIp(request.socket.remoteAddress ?? ''));

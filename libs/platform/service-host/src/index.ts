@@ -48,3 +48,4 @@ export { letFinish } from './stop-deadlines.js';
 export { lastingFilesMax, openFilesMax, requireFileToWait, RESERVED_FILES } from './open-files.js';
 export { chooseEncoding, type Encoding } from './choose-encoding.js';
 export { JoinRefusals, type RefusedJoin } from './access/join-refusals.js';
+export { isFromThisMachine } from './tls/plain-callers.js';

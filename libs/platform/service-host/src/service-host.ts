@@ -19,6 +19,7 @@ export interface HostedConfig {
   readonly node: {
     readonly id?: string | undefined;
     readonly advertiseHost?: string | undefined;
+    readonly advertiseScheme?: 'http' | 'https' | undefined;
     readonly dataDir?: string;
   };
   readonly access?: AccessConfig['access'];
@@ -51,7 +52,7 @@ export function nodeIdOf(service: string, config: HostedConfig): string {
 
 export function httpUrlOf(config: HostedConfig, port: number): string {
   const host = config.node.advertiseHost ?? (isLoopback(config.http.host) ? loopbackOf(config.http.host) : hostname());
-  const scheme = config.tls?.certFile === undefined ? 'http' : 'https';
+  const scheme = config.node.advertiseScheme ?? (config.tls?.certFile === undefined ? 'http' : 'https');
   return `${scheme}://${urlHost(host)}:${port}`;
 }
 

@@ -7,13 +7,15 @@ import { getJson, getText, type TextAnswer, type Token } from '../../cluster-cli
 import { tryPort } from '../../cluster-client/port-probe.js';
 import { readProblems } from '../../cluster-client/problems-client.js';
 import { readRaft } from '../../cluster-client/raft-client.js';
-import { readTokenAt } from '../../cluster-client/token-rule.js';
+import { pinnedPassAt, readTokenAt } from '../../cluster-client/token-rule.js';
 import type { CliContext } from '../../context.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
-import { findHome, readState } from '../../local-cluster/state-file.js';
+import { SERVER_PORT, serverAt } from '../../local-cluster/running-servers.js';
+import { findHome, type ProcessRow, readState } from '../../local-cluster/state-file.js';
 import { type ClusterOptions, forSameCluster, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
 import { diagnose, diagnoseLocal } from '../../terminal/diagnosis.js';
+import { ofPlainCallers } from '../../terminal/encryption-findings.js';
 import type { Finding, SelfReport } from '../../terminal/finding.js';
 import { ofGroups } from '../../terminal/group-findings.js';
 import { padRight } from '../../terminal/layout.js';
@@ -41,19 +43,19 @@ export async function runDoctor(context: CliContext, options: ClusterOptions, se
   const { status, url } = await readStatus(urls.toReversed(), token);
   const living = Object.values(status.membership).filter((one) => one.status !== 'DOWN' && one.status !== 'LEFT');
   const ownFirst = [...living.filter(isOwnMember), ...living.filter((member) => !isOwnMember(member))];
+  const processes = options.url.length === 0 ? localProcesses(context, options, urls) : [];
   const [raft, groups, problems, reports, uncounted] = await Promise.all([
     readRaft(urls, token).catch(() => null),
     status.hasQuorum ? groupsOf(urls.toReversed(), token) : null,
     readProblems(urls.toReversed(), token, ANSWER_MS_MAX).catch(() => null),
-    Promise.all(ownFirst.slice(0, QUERIED_MAX).map((member) => reportOf(context, member, token))),
+    Promise.all(ownFirst.slice(0, QUERIED_MAX).map((member) => reportOf(context, member, token, processes))),
     findUncountedWork(url, token),
   ]);
-  const local = options.url.length === 0 ? readState(findHome(context.cwd, options.data)) : null;
-  const processes = local !== null && local.urls[0] === urls[0] ? local.processes : [];
   const findings = [
     ...diagnoseLocal(processes),
     ...diagnose(status, raft, reports, context.nowUnixMs()),
     ...(await findAccess(context, { urls, data: options.data, token }, status, raft)),
+    ...ofPlainCallers(reports, living),
     ...ofMixtures(Object.values(status.membership)),
     ...ofGroups(groups, living),
     ...ofLimits(reports, problems),
@@ -63,6 +65,16 @@ export async function runDoctor(context: CliContext, options: ClusterOptions, se
     ...ofTeams(problems, teamsByService(Object.values(status.membership))),
   ];
   return show(context, options, findings, listCauses(problems));
+}
+
+/** The processes of the cluster at `urls`, if that is one of this machine. */
+function localProcesses(
+  { cwd, env }: CliContext,
+  { data }: ClusterOptions,
+  urls: readonly string[],
+): readonly ProcessRow[] {
+  const states = [readState(findHome(cwd, data)), serverAt(env, SERVER_PORT)?.state];
+  return states.find((state) => state?.urls[0] === urls[0])?.processes ?? [];
 }
 
 /** `causes` explain the faults that are found, and are no faults of the cluster by themselves. */
@@ -102,17 +114,34 @@ async function groupsOf(urls: readonly string[], token: Token): Promise<Consumer
 }
 
 /** Sends no token: health endpoints are public, and Muster's own services get a pass. */
-async function reportOf(context: CliContext, member: MemberStatusView, token: Token): Promise<SelfReport> {
+async function reportOf(
+  context: CliContext,
+  member: MemberStatusView,
+  token: Token,
+  processes: readonly ProcessRow[],
+): Promise<SelfReport> {
   const { httpUrl, probeUrl } = member;
   const [readiness, metrics, ports] = await Promise.all([
     readinessOf(context, member, token),
-    httpUrl !== null && isOwnMember(member)
-      ? getText(`${httpUrl}/metrics`, ANSWER_MS_MAX, readTokenAt(httpUrl, [], token)).catch(() => null)
-      : null,
+    metricsOf(member, token, processes),
     Promise.all([httpUrl, probeUrl].filter((url) => typeof url === 'string').map((url) => tryPort(url, ANSWER_MS_MAX))),
   ]);
   const isMetricsRefused = metrics?.status === 401 || metrics?.status === 403;
   return { member, ...readiness, metrics: metrics?.text ?? '', isMetricsRefused, ports };
+}
+
+/** A process of this machine is asked on loopback, because the machine may be unable to resolve its own name. */
+async function metricsOf(
+  member: MemberStatusView,
+  token: Token,
+  processes: readonly ProcessRow[],
+): Promise<TextAnswer | null> {
+  const { httpUrl, nodeId } = member;
+  if (httpUrl === null || !isOwnMember(member)) return null;
+  const isOfServer = ['coordinator', 'gateway'].includes(findOwnService(member) ?? '');
+  const pass = isOfServer ? pinnedPassAt(httpUrl, token) : readTokenAt(httpUrl, [], token);
+  const url = processes.find((row) => row.nodeId === nodeId)?.httpUrl ?? httpUrl;
+  return getText(`${url}/metrics`, ANSWER_MS_MAX, pass).catch(() => null);
 }
 
 async function readinessOf(
