@@ -1,5 +1,5 @@
-/** Lets commands find a server of this user from any folder: each running server leaves a link to its data folder. */
-import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
+/** Lets commands, and the next start, find a server of this user from any folder: each server leaves a link to its data folder. */
+import { mkdirSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { CliContext } from '../context.js';
@@ -19,17 +19,25 @@ export interface RunningServer {
 const linkOf = (env: Environment, port: number): string =>
   join(env['XDG_STATE_HOME'] || join(env['HOME'] || homedir(), '.local', 'state'), 'muster', `server-${port}`);
 
-/** Returns a function that removes the link. Without a writable home folder, commands need `--data`. */
-export function linkServer(env: Environment, port: number, home: string): () => void {
+/** The link stays when the server ends. */
+export function linkServer(env: Environment, port: number, home: string): void {
   try {
     const link = linkOf(env, port);
-    const remove = (): void => rmSync(link, { force: true });
     mkdirSync(dirname(link), { recursive: true, mode: 0o700 });
-    remove();
+    rmSync(link, { force: true });
     symlinkSync(home, link);
-    return remove;
   } catch {
-    return () => undefined;
+    // Without a writable home folder, commands need `--data`.
+  }
+}
+
+/** The data folder of the server that this user last started on this port; null if there was none. */
+export function lastHomeAt(env: Environment, port: number): string | null {
+  try {
+    return readlinkSync(linkOf(env, port));
+  } catch {
+    // A user without an entry in the system's list of users has no home folder.
+    return null;
   }
 }
 
@@ -41,10 +49,6 @@ export function runningIn(home: string): RunningServer | null {
 
 /** The server whose page is on this port. */
 export function serverAt(env: Environment, port: number): RunningServer | null {
-  try {
-    return runningIn(linkOf(env, port));
-  } catch {
-    // A user without an entry in the system's list of users has no home folder.
-    return null;
-  }
+  const home = lastHomeAt(env, port);
+  return home === null ? null : runningIn(home);
 }

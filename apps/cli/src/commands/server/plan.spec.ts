@@ -7,6 +7,9 @@ const place = {
   hostname: 'box',
   address: '10.0.0.5',
   ownRolesFile: null,
+  pin: 'ab'.repeat(16),
+  isNewFolder: true,
+  isTerminal: false,
   programOf: String,
 };
 const plan = (env: Record<string, string>, flags: Partial<ServerFlags> = {}) =>
@@ -37,4 +40,34 @@ test.each([
   [{ ...THREE, MUSTER_BUS_URL: 'kafka://a:1' }, { number: 2 }, 'MUSTER_CLUSTER_SECRET'],
 ])('%j with %j is refused: %s', (env, flags, reason) => {
   expect(() => plan(env, flags)).toThrow(reason);
+});
+
+describe('encryption', () => {
+  const GROWN = { ...THREE, MUSTER_BUS_URL: 'kafka://a:1' };
+  const inFolder = (isNewFolder: boolean, env: Record<string, string>) =>
+    planServer(serverSettings({ env, cwd: '/' }, { number: 1 }), { ...place, isNewFolder });
+  const ofPeers = ({ coordinator: { env } }: ReturnType<typeof plan>) => [
+    env['MUSTER_CLUSTER_PIN'],
+    env['MUSTER_RAFT_TLS_ALLOW_PLAIN'],
+  ];
+
+  test('only a new folder sends browsers to HTTPS, and both take plain HTTP', () => {
+    for (const isNew of [true, false])
+      expect(inFolder(isNew, {}).gateway.env).toMatchObject({
+        MUSTER_TLS_ALLOW_PLAIN: 'true',
+        MUSTER_TLS_REDIRECT_BROWSERS: String(isNew),
+      });
+  });
+
+  test('servers require TLS of each other, unless an older folder names its peers by plain HTTP', () => {
+    expect(ofPeers(inFolder(true, GROWN))).toEqual([place.pin, 'false']);
+    expect(ofPeers(inFolder(false, GROWN))).toEqual([undefined, 'true']);
+    const secure = GROWN.MUSTER_CLUSTER_COORDINATORS.replaceAll('http:', 'https:');
+    expect(ofPeers(inFolder(false, { ...GROWN, MUSTER_CLUSTER_COORDINATORS: secure }))).toEqual([place.pin, 'false']);
+  });
+
+  test("a team's own certificate is left as it is set", () => {
+    const { gateway, coordinator } = plan({ ...GROWN, MUSTER_TLS_CERT_FILE: 'crt', MUSTER_TLS_KEY_FILE: 'key' });
+    expect(Object.keys({ ...gateway.env, ...coordinator.env }).filter((name) => /TLS|PIN/.test(name))).toEqual([]);
+  });
 });

@@ -4,9 +4,10 @@ import { isLoopback } from '@muster/net';
 import { GATEWAY_NODE_ARGS, SERVER_COORDINATOR_NODE_ARGS } from '../../local-cluster/child-environment.js';
 import type { ProcessSpec } from '../../local-cluster/process-spec.js';
 import type { Programs } from '../../local-cluster/programs.js';
+import { type EncryptionPlace, planEncryption } from './certificates/plan-encryption.js';
 import type { ServerSettings } from './settings.js';
 
-export interface ServerPlace {
+export interface ServerPlace extends EncryptionPlace {
   readonly secret: string;
   readonly busSocket: string;
   readonly hostname: string;
@@ -14,13 +15,15 @@ export interface ServerPlace {
   readonly address: string | undefined;
   /** The file of roles that the server has made; null if it does not use one. */
   readonly ownRolesFile: string | null;
+  /** Whether a person reads the output, and no log keeps it. */
+  readonly isTerminal: boolean;
   readonly programOf: Programs['pathOf'];
 }
 
 type Part = ProcessSpec & { readonly httpUrl: string };
 
 export interface ServerPlan {
-  /** The address of the page for people and services. */
+  /** The address of the page for people and services. It says `http://` unless the team has its own certificate. */
   readonly publicUrl: string;
   readonly gateway: Part;
   readonly coordinator: Part;
@@ -28,7 +31,8 @@ export interface ServerPlan {
 
 export function planServer(settings: ServerSettings, place: ServerPlace): ServerPlan {
   const { config, host, port, isAlone, kafka } = settings;
-  const { access, bus, cluster, node, tls } = config;
+  const { access, bus, cluster, log, node, tls } = config;
+  const encryption = planEncryption(settings, place);
   const isEveryAddress = ['::', '0.0.0.0'].includes(host);
   const here = urlHost(isEveryAddress ? '127.0.0.1' : host);
   // A certificate names the announced host.
@@ -53,6 +57,10 @@ export function planServer(settings: ServerSettings, place: ServerPlace): Server
         ...(isAlone && { MUSTER_CLUSTER_COORDINATORS: `${origin}:${port + 1}` }),
         ...((cluster.secret ?? cluster.secretFile) === undefined && { MUSTER_CLUSTER_SECRET: place.secret }),
         ...(place.ownRolesFile !== null && { MUSTER_ACCESS_ROLES_FILE: place.ownRolesFile }),
+        // At a terminal, the lines of an ordinary start would bury the summary.
+        ...(place.isTerminal && log.level === undefined && { MUSTER_LOG_LEVEL: 'warn' }),
+        ...(place.isTerminal && log.format === undefined && { MUSTER_LOG_FORMAT: 'pretty' }),
+        ...encryption[role],
         ...env,
       },
       readiness: { kind: 'http', url: `${isLoopback(here) ? `http://${here}` : origin}:${at}/health/ready` },

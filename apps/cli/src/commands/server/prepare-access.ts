@@ -74,14 +74,16 @@ function lastStartOf(mode: string | null, store: TokenStore): FolderHistory['las
 }
 
 /** Logs are kept and passed on, so they get no token. A container logs its terminal too; the image sets that variable. */
-const isReadByPerson = ({ env, terminal }: Pick<CliContext, 'env' | 'terminal'>): boolean =>
+export const isReadByPerson = ({ env, terminal }: Pick<CliContext, 'env' | 'terminal'>): boolean =>
   terminal.columns !== null && variableOf(env, 'MUSTER_CLI_SERVER_HOST') === null;
 
-function serverAsker({ config }: ServerSettings, secrets: () => readonly string[]): () => Promise<PeerAnswer[]> {
+function serverAsker({ config, home }: ServerSettings, secrets: () => readonly string[]): () => Promise<PeerAnswer[]> {
   const tls = new ClientTls(config.tls);
+  // The ledger is sealed, so plain HTTP will do where an address says so.
+  const pinned = new ClientTls({ ...config.tls, pin: pinIn(home) ?? undefined });
   return async () => {
     const urls = await coordinatorAddresses(config.cluster.coordinators);
-    return Promise.all(urls.map((url) => askPeer(url, secrets(), tls.connect())));
+    return Promise.all(urls.map((url) => askPeer(url, secrets(), (url.startsWith('https:') ? pinned : tls).connect())));
   };
 }
 

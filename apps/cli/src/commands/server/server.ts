@@ -2,7 +2,6 @@
  * `muster server`: a coordinator and a gateway as children, and the embedded bus in this process (ADR 029). A part that
  * ends takes the others with it, so that whoever runs the server restarts one thing.
  */
-import { hostname, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '@muster/base';
 import { clusterSecrets, ConfigError } from '@muster/config';
@@ -12,6 +11,7 @@ import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { MEMORY_SETTINGS, NODE_ARGS } from '../../local-cluster/child-environment.js';
 import { secretOf } from '../../local-cluster/cluster-secret.js';
 import { serveControl, socketFolder } from '../../local-cluster/control-socket.js';
+import { isNewFolder } from '../../local-cluster/folder-origin.js';
 import { LocalCluster, formatExit } from '../../local-cluster/local-cluster.js';
 import { whyNotFree } from '../../local-cluster/ports.js';
 import { startTokenOf } from '../../local-cluster/process-identity.js';
@@ -20,9 +20,13 @@ import { linkServer } from '../../local-cluster/running-servers.js';
 import { tokenFileOf } from '../../local-cluster/server-tokens.js';
 import { removeState, writeState } from '../../local-cluster/state-file.js';
 import { controlHandler } from '../local/up-control.js';
-import { takeFolder } from './data-folder.js';
+import { fingerprintIn, keepAuthority } from './certificates/keep-certificates.js';
+import { startRenewals } from './certificates/renewal.js';
+import { otherLastFolder, takeFolder } from './data-folder.js';
+import { thisMachine } from './machine.js';
 import { planServer, type ServerPlan } from './plan.js';
-import { prepareAccess } from './prepare-access.js';
+import { isReadByPerson, prepareAccess } from './prepare-access.js';
+import { receiversAt } from './receivers.js';
 import { type ServerFlags, type ServerSettings, serverSettings } from './settings.js';
 import { summaryOf } from './summary.js';
 
@@ -37,14 +41,17 @@ export async function runServer(context: CliContext, flags: ServerFlags): Promis
   try {
     const settings = serverSettings(context, flags);
     const { home, config } = settings;
+    const lastHome = otherLastFolder(context.env, settings);
     const lock = await takeFolder(settings);
     releases.push(() => lock.close());
     releases.push(() => removeState(home));
     await refuseTakenPorts(settings);
     const secret = clusterSecrets(config.cluster)()[0] ?? secretOf(home);
+    const pin = await keepAuthority(settings, secret);
+    releases.push(await startRenewals(context, settings));
     const access = await prepareAccess(context, settings, secret);
     releases.push(() => access.close());
-    releases.push(linkServer(context.env, settings.port, home));
+    linkServer(context.env, settings.port, home);
     const sockets = socketFolder(home);
     releases.push(() => sockets.remove());
     const busSocket = join(sockets.folder, 'bus.sock');
@@ -54,9 +61,27 @@ export async function runServer(context: CliContext, flags: ServerFlags): Promis
     }
     if (stopRequested.aborted) return EXIT.ok;
     const ownRolesFile = access.kind === 'own' ? tokenFileOf(home, 'roles') : null;
-    const machine = { hostname: hostname(), address: findAddress() };
-    const plan = planServer(settings, { ...machine, secret, busSocket, ownRolesFile, programOf: programs.pathOf });
-    const summary = async (): Promise<string[]> => summaryOf(settings, plan, await access.facts());
+    const { hostname, addresses } = thisMachine();
+    const plan = planServer(settings, {
+      hostname,
+      address: addresses[0],
+      secret,
+      busSocket,
+      ownRolesFile,
+      pin,
+      isNewFolder: isNewFolder(home),
+      isTerminal: isReadByPerson(context),
+      programOf: programs.pathOf,
+    });
+    const summary = async (): Promise<string[]> =>
+      summaryOf(settings, {
+        ...(await access.facts()),
+        publicUrl: plan.publicUrl,
+        pin,
+        lastHome,
+        fingerprint: config.tls.certFile === undefined ? fingerprintIn(home) : null,
+        receivers: await receiversAt(plan.coordinator.httpUrl, secret, config.tls),
+      });
     return await supervise(context, settings, { ...plan, summary }, join(sockets.folder, 'control.sock'));
   } catch (error) {
     if (error instanceof ConfigError) throw new CliError(EXIT.usage, error.problems.join('\n'));
@@ -65,11 +90,6 @@ export async function runServer(context: CliContext, flags: ServerFlags): Promis
     for (const release of releases.toReversed()) await release();
   }
 }
-
-const findAddress = (): string | undefined =>
-  Object.values(networkInterfaces())
-    .flat()
-    .find((found) => found?.family === 'IPv4' && !found.internal)?.address;
 
 async function refuseTakenPorts({ host, port }: ServerSettings): Promise<void> {
   // A machine without IPv6 refuses `::`, where the services fall back to IPv4.

@@ -7,6 +7,7 @@ import type { CliContext } from '../../context.js';
 import { CliError, EXIT } from '../../exit-codes.js';
 import { SERVER_PORT } from '../../local-cluster/running-servers.js';
 import { DEFAULT_HOME } from '../../local-cluster/state-file.js';
+import { findSettings, type FoundSettings } from './settings-file.js';
 
 export interface ServerFlags {
   readonly kafka?: string;
@@ -24,6 +25,9 @@ export interface ServerSettings {
   readonly number: number;
   /** Absolute. */
   readonly home: string;
+  /** Whether a flag or a setting names `home`. */
+  readonly isHomeChosen: boolean;
+  readonly found: FoundSettings;
   readonly host: string;
   /** The gateway's port. The coordinator has the next one. */
   readonly port: number;
@@ -42,13 +46,16 @@ const schema = z.strictObject({
   node: sections.node.extend({ dataDir: unset }),
   http: httpSection(SERVER_PORT).extend({ host: unset }),
   bus: sections.bus.extend({ url: unset }),
+  raft: sections.raft,
+  log: sections.log.extend({ level: unset, format: unset }),
 });
 
 const BROKER = /^([\w.-]+|\[[0-9a-f:]+\]):\d{1,5}$/i;
 
 /** Throws a `ConfigError` or a `CliError`. */
 export function serverSettings(context: Pick<CliContext, 'env' | 'cwd'>, flags: ServerFlags): ServerSettings {
-  const file = flags.config === undefined ? {} : { MUSTER_CONFIG: resolve(context.cwd, flags.config) };
+  const found = settingsFileOf(context, flags);
+  const file = found.file === null ? {} : { MUSTER_CONFIG: found.file };
   // These two name servers of the application, on which Muster must not come to depend by accident.
   const env = { ...context.env, ...file, KAFKA_BROKERS: undefined, REDIS_URL: undefined };
   const config = loadConfig(schema, { env });
@@ -68,8 +75,25 @@ export function serverSettings(context: Pick<CliContext, 'env' | 'cwd'>, flags: 
     refuse('several servers need a bus in common: set MUSTER_BUS_URL=kafka://HOST:PORT at each');
   if (flags.number > 1 && (cluster.secret ?? cluster.secretFile) === undefined)
     refuse(`--number ${flags.number} needs MUSTER_CLUSTER_SECRET: it is in the file "secret" of the first server`);
-  const home = resolve(context.cwd, flags.data ?? node.dataDir ?? DEFAULT_HOME);
-  return { config, env, number: flags.number, home, host, port, isAlone, kafka: brokersOf(context.env, flags) };
+  const chosen = flags.data ?? node.dataDir;
+  const folder = { home: resolve(context.cwd, chosen ?? DEFAULT_HOME), isHomeChosen: chosen !== undefined };
+  return {
+    config,
+    env,
+    found,
+    number: flags.number,
+    ...folder,
+    host,
+    port,
+    isAlone,
+    kafka: brokersOf(context.env, flags),
+  };
+}
+
+function settingsFileOf({ env, cwd }: Pick<CliContext, 'env' | 'cwd'>, flags: ServerFlags): FoundSettings {
+  const named = flags.config ?? variableOf(env, 'MUSTER_CONFIG');
+  if (named !== null) return { file: resolve(cwd, named), passedOver: null };
+  return findSettings(cwd, resolve(cwd, flags.data ?? variableOf(env, 'MUSTER_NODE_DATA_DIR') ?? DEFAULT_HOME));
 }
 
 function brokersOf(env: CliContext['env'], { kafka }: ServerFlags): string | null {
