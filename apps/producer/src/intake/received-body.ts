@@ -54,14 +54,30 @@ const gunzipped: Unpack = promisify(gunzip);
 const inflated: Unpack = promisify(inflate);
 const inflatedRaw: Unpack = promisify(inflateRaw);
 
+/**
+ * For decoders with a large window, which the sender chooses: brotli fills up to 16 MiB before it gives a first byte,
+ * whatever the limit on its output. That memory is in no claim, so only one such decoder exists at a time.
+ */
+function oneAtATime(unpack: Unpack): Unpack {
+  let last: Promise<unknown> = Promise.resolve();
+  return (body, options) => {
+    const unpacking = last.then(() => unpack(body, options));
+    last = unpacking.then(
+      () => undefined,
+      () => undefined,
+    );
+    return unpacking;
+  };
+}
+
 /** By `Content-Encoding`. */
 export const UNPACKERS: Readonly<Record<string, Unpack>> = {
   gzip: gunzipped,
   'x-gzip': gunzipped,
   // Some clients send raw deflate (RFC 9110, section 8.4.1.2). In the standard form, byte 0 has the low nibble 8.
   deflate: (body, options) => ((body[0] ?? 0) % 16 === 8 ? inflated : inflatedRaw)(body, options),
-  br: promisify(brotliDecompress),
-  zstd: promisify(zstdDecompress),
+  br: oneAtATime(promisify(brotliDecompress)),
+  zstd: oneAtATime(promisify(zstdDecompress)),
 };
 
 /** Bodies that announce a length above the limit are refused before they are read. */
