@@ -270,6 +270,7 @@ export class FileFollower {
 const DOUBTS: Readonly<Record<Doubt, string>> = {
   encoding:
     'a line cannot be decoded, and is kept with \uFFFD for its unreadable bytes: set producer.fileEncoding to the encoding of the file, such as windows-1252 or utf-16le',
+  json: 'a line begins as JSON, but is not one valid object: it is kept as text, so its level and time may be lost',
   time: 'times in the file can be read in more than one way: such records get the time of their arrival',
 };
 

@@ -26,11 +26,12 @@ export interface TextLine {
 /** A record that would grow beyond this ends, and the next line begins another one. */
 const RECORD_CHARS_MAX = 32_768;
 
-/** The expected continuation. `text` follows an ordinary line; `json` lasts until the closing brace. */
-type State = 'text' | 'json' | 'python' | 'python-thrown' | 'go' | 'indented' | 'java-level';
+/** The expected continuation. `text` follows an ordinary line; `list` a lone `[`; `json` lasts until the closing brace. */
+type State = 'text' | 'list' | 'json' | 'python' | 'python-thrown' | 'go' | 'indented' | 'java-level';
 
 const FRAME =
   /^(?:\s+(?:at |\.{3} \d+ |from \S+:\d|\d+: |Caused by: |Suppressed: |--- End )|Caused by: |Suppressed: |\.{3} \d+ more|#\d+ |Stack trace:| ---> |--- End of )/;
+const OPENS_OBJECT = /^\s*\{\s*(?:"|$)/;
 const PYTHON = 'Traceback (most recent call last):';
 const PYTHON_NEXT = /^(?:$|During handling of the above|The above exception was|Traceback \(most)/;
 const GO = /^(?:panic: |fatal error: |goroutine \d+ \[)/;
@@ -47,6 +48,10 @@ export class LineJoiner<Line extends TextLine = TextLine> {
   private texts: string[] = [];
   private chars = 0;
   private state: State = 'text';
+  /** The indentation of the brace that ends the state `json`. */
+  private jsonIndent = 0;
+  /** Between the brackets of a list of JSON records. The brackets are no records, and become blank lines. */
+  private isInList = false;
   /** A line that names an error. It joins the current record only if a stack frame follows. */
   private doubtful: Line | null = null;
 
@@ -81,11 +86,18 @@ export class LineJoiner<Line extends TextLine = TextLine> {
   }
 
   private begin(line: Line): Line[] {
+    const opensList = this.first !== null && this.state === 'list' && OPENS_OBJECT.test(line.text);
     const before = this.take();
-    const whole = before === null ? [] : [before];
+    const whole = before === null ? [] : [opensList ? { ...before, text: '' } : before];
+    this.isInList ||= opensList;
+    if (this.isInList && line.text.trim() === ']') {
+      this.isInList = false;
+      return [...whole, { ...line, text: '' }];
+    }
     // A one-line JSON object has no continuation.
     if (line.text.startsWith('{') && line.text.endsWith('}')) return [...whole, line];
     this.first = line;
+    this.jsonIndent = line.text.trim() === '{' ? indentOf(line.text) : 0;
     this.append(line, stateAfter(line.text));
     return whole;
   }
@@ -112,7 +124,7 @@ export class LineJoiner<Line extends TextLine = TextLine> {
     const isIndented = text.startsWith(' ') || text.startsWith('\t');
     switch (this.state) {
       case 'json':
-        return !this.texts.at(-1)!.startsWith('}') && (isIndented || text.startsWith('}')) ? 'json' : null;
+        return this.continuesJson(text) ? 'json' : null;
       case 'python':
         return isIndented || text === '' ? 'python' : 'python-thrown';
       case 'python-thrown':
@@ -126,6 +138,7 @@ export class LineJoiner<Line extends TextLine = TextLine> {
       case 'java-level':
         if (JAVA_LEVEL.test(text)) return 'text';
         break;
+      case 'list':
       case 'text':
         break;
     }
@@ -133,6 +146,11 @@ export class LineJoiner<Line extends TextLine = TextLine> {
     if (!FRAME.test(text)) return null;
     // Node shows the properties of an error behind its last frame.
     return text.endsWith(' {') ? 'json' : 'text';
+  }
+
+  private continuesJson(text: string): boolean {
+    const closes = (line: string): boolean => line[this.jsonIndent] === '}' && indentOf(line) === this.jsonIndent;
+    return !closes(this.texts.at(-1)!) && (indentOf(text) > this.jsonIndent || closes(text));
   }
 
   /** Whether the record has level warn or higher, so that an error name below it may belong to it. */
@@ -143,8 +161,11 @@ export class LineJoiner<Line extends TextLine = TextLine> {
   }
 }
 
+const indentOf = (text: string): number => text.search(/[^ \t]|$/);
+
 function stateAfter(text: string): State {
-  if (text === '{') return 'json';
+  if (text.trim() === '{') return 'json';
+  if (text.trim() === '[') return 'list';
   if (text.endsWith(PYTHON)) return 'python';
   if (GO.test(text)) return 'go';
   if (DOTNET.test(text)) return 'indented';

@@ -16,11 +16,11 @@ export interface RecordMakerOptions {
   /** Default service for lines that name none. */
   readonly service: string;
   readonly records: RecordMode;
-  /** Called when a line cannot be decoded or a time is ambiguous, once per file and kind. */
+  /** Called when a line cannot be decoded or parsed, or a time is ambiguous, once per file and kind. */
   readonly onDoubt: (doubt: Doubt, example: string) => void;
 }
 
-export type Doubt = 'encoding' | 'time';
+export type Doubt = 'encoding' | 'time' | 'json';
 
 /** A record (null for a blank line) and the offset after it. */
 export interface Piece {
@@ -90,6 +90,7 @@ export class RecordMaker {
     const reading = readLine(text, { nowUnixMs, isLocal: true });
     if (isBlank(reading)) return { record: null, end, seen };
     if (reading.ambiguousTime !== undefined) this.doubt('time', reading.ambiguousTime);
+    if (reading.isBrokenJson === true && !line.isCut) this.doubt('json', text);
     const { path, producerId, service } = this.options;
     const record: LogRecord = {
       v: 1,

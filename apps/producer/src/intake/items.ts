@@ -1,9 +1,9 @@
 /** Finds the single records in the body of a request: one, an array of them, or one per line. Builds none. Pure. */
-import { elementsOf, endOfValue, isList, parseJsonBytes, skipBlanks } from '@muster/otlp';
+import { elementsOf, endOfValue, isBlank, isList, parseJsonBytes, skipBlanks } from '@muster/otlp';
 import { RECORDS_MAX } from '../publish/publish-request.js';
 import type { ReceivedBody } from './received-body.js';
 
-const LINE_FEED = 0x0a;
+const [LINE_FEED, COMMA, OPEN_OBJECT] = [0x0a, 0x2c, 0x7b];
 
 export type Items =
   | {
@@ -29,13 +29,28 @@ const TOO_MANY = rejected(`the body has more than ${RECORDS_MAX} records: send a
 export function itemsOf({ bytes, form }: ReceivedBody): Items {
   const from = skipBlanks(bytes, 0);
   if (from === bytes.length) return unreadable('the body is empty: send a record, or an array of records');
-  if (form === 'lines') return itemsOfLines(bytes);
   if (isList(bytes, from)) return itemsOfArray(bytes, from);
+  if (form === 'lines') return itemsOfLines(bytes);
   // Many clients send newline-delimited JSON as `application/json`.
   const to = endOfValue(bytes, from);
-  const next = skipBlanks(bytes, to);
+  const next = skipSeparator(bytes, to);
   if (next < bytes.length && bytes.subarray(to, next).includes(LINE_FEED)) return itemsOfLines(bytes);
-  return { kind: 'items', form: 'one', bytes, starts: [0], ends: [bytes.length] };
+  return { kind: 'items', form: 'one', bytes, starts: [0], ends: [next < bytes.length ? bytes.length : to] };
+}
+
+/** Some loggers write a comma after each record. */
+function skipSeparator(bytes: Buffer, from: number): number {
+  const at = skipBlanks(bytes, from);
+  return bytes[at] === COMMA ? skipBlanks(bytes, at + 1) : at;
+}
+
+/** A record ends with its line, unless it is indented: then its first line holds only a brace. */
+function endOfRecord(bytes: Buffer, from: number): number {
+  const lineFeed = bytes.indexOf(LINE_FEED, from);
+  let to = lineFeed === -1 ? bytes.length : lineFeed;
+  while (isBlank(bytes[to - 1])) to--;
+  if (to === from + 1 && bytes[from] === OPEN_OBJECT) return endOfValue(bytes, from);
+  return to > from + 1 && bytes[to - 1] === COMMA ? to - 1 : to;
 }
 
 function itemsOfArray(bytes: Buffer, from: number): Items {
@@ -62,11 +77,10 @@ function itemsOfArray(bytes: Buffer, from: number): Items {
 function itemsOfLines(bytes: Buffer): Items {
   const [starts, ends]: [number[], number[]] = [[], []];
   for (let from = skipBlanks(bytes, 0); from < bytes.length;) {
-    const end = bytes.indexOf(LINE_FEED, from);
-    const to = end === -1 ? bytes.length : end;
+    const to = endOfRecord(bytes, from);
     starts.push(from);
     if (ends.push(to) > RECORDS_MAX) return TOO_MANY;
-    from = skipBlanks(bytes, to);
+    from = skipSeparator(bytes, to);
   }
   return { kind: 'items', form: 'lines', bytes, starts, ends };
 }

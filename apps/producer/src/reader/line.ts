@@ -16,6 +16,9 @@ import type { TimeContext } from './times.js';
 const FORM_CHARS_MAX = 262_144;
 /** Maximum nesting of wrappers, such as a line in a container's record in a host's record. */
 const WRAPS_MAX = 3;
+const BEFORE_OBJECT = /^\s*(?:[[,]\s*)?(?=\{)/;
+const AFTER_OBJECT = /^[\s,\]]*$/;
+const BEGINS_AS_JSON = /^\s*(?:\{\s*"|\[\s*\{\s*(?:"|$))/;
 
 /** An object that was parsed already, read as its line in a file would be. */
 export function readParsed(object: LogObject, context: TimeContext): Reading {
@@ -27,17 +30,24 @@ export function readLine(line: string, context: TimeContext, wraps = 0): Reading
   const text = withoutColours(line).trimEnd();
   const readInner = (inner: string): Reading =>
     wraps < WRAPS_MAX ? readLine(inner, context, wraps + 1) : readText(inner, context);
-  if (text.startsWith('{')) {
-    // Some loggers write a comma after each record.
-    const parsed = parseJson(text.endsWith('},') ? text.slice(0, -1) : text);
-    if (parsed.kind === 'ok') return withMessage(readObject(parsed.value as LogObject, context, readInner), text);
-  }
+  const object = objectIn(text);
+  const parsed = object === null ? null : parseJson(object);
+  if (parsed?.kind === 'ok') return withMessage(readObject(parsed.value as LogObject, context, readInner), text);
+  if (BEGINS_AS_JSON.test(text)) return { ...readText(text, context), isBrokenJson: true };
   if (text.length > FORM_CHARS_MAX) return readText(text, context);
   const formed =
     readSyslog(text, context, readInner) ?? readKlog(text, context) ?? readContainerLine(text, context, readInner);
   if (formed !== null) return formed;
   const pairs = parseLogfmt(text);
   return pairs === null ? readText(text, context) : withMessage(readObject(pairs, context, readInner), text);
+}
+
+/** The object in a line, without the brackets and commas of a list of records around it. */
+function objectIn(text: string): string | null {
+  const from = BEFORE_OBJECT.exec(text)?.[0].length;
+  if (from === undefined) return null;
+  const to = text.lastIndexOf('}') + 1;
+  return AFTER_OBJECT.test(text.slice(to)) ? text.slice(from, to) : null;
 }
 
 /** Whether a line holds nothing to be stored. */

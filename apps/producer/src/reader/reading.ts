@@ -15,4 +15,6 @@ export interface Reading {
   readonly attributes: Attributes;
   /** A time that can be read in two ways, as it was written. */
   readonly ambiguousTime?: string | undefined;
+  /** The line begins as JSON, but had to be read as text. */
+  readonly isBrokenJson?: boolean;
 }

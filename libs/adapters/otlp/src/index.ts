@@ -2,7 +2,7 @@
 export type { OtlpExport, OtlpSignal } from './otlp-export.js';
 export { Forwarder } from './forwarding/forwarder.js';
 export type { Backend } from './forwarding/sender.js';
-export { type ByteRange, elementsOf, endOfValue, isList, skipBlanks } from './decoding/json-ranges.js';
+export { type ByteRange, elementsOf, endOfValue, isBlank, isList, skipBlanks } from './decoding/json-ranges.js';
 export { parseJson, parseJsonBytes } from './decoding/json.js';
 export { type Encoding, openRequest } from './decoding/open-request.js';
 export { type Fields, isObject, listIn, objectIn, type Part } from './decoding/part.js';

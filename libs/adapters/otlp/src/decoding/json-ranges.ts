@@ -10,7 +10,8 @@ const [OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x
 /** From the first byte of a value to the one after its last. */
 export type ByteRange = readonly [from: number, to: number];
 
-const isBlank = (byte: number | undefined): boolean => byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09;
+export const isBlank = (byte: number | undefined): boolean =>
+  byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09;
 const isClosing = (byte: number | undefined): boolean => byte === CLOSE_LIST || byte === CLOSE_OBJECT;
 
 export const isList = (bytes: Buffer, at: number): boolean => bytes[at] === OPEN_LIST;
@@ -40,8 +41,8 @@ export function endOfValue(bytes: Buffer, from: number): number {
 /** The elements of the list that begins at `from`. Returns where it ends; throws a `SyntaxError` if it is broken. */
 export function* elementsOf(bytes: Buffer, from: number): Generator<ByteRange, number> {
   let at = skipBlanks(bytes, from + 1);
-  if (bytes[at] === CLOSE_LIST) return at + 1;
   for (;;) {
+    if (bytes[at] === CLOSE_LIST) return at + 1;
     const to = endOfValue(bytes, at);
     if (to === at) throw new SyntaxError('a value is missing in a list');
     yield [at, to];

@@ -1,4 +1,9 @@
-/** Parses JSON that others wrote: numbers that would lose digits become text, and nesting and size have limits. Pure. */
+/**
+ * Parses JSON that others wrote. Nesting and size have limits. Pure.
+ *
+ * Numbers that would lose digits become text, and so do `NaN` and `Infinity`, which Python writes without quotes. A comma
+ * before a closing bracket is ignored.
+ */
 import { messageOf } from '@muster/base';
 import { JSON_NESTING_MAX, surveyJson } from '@muster/contracts';
 
@@ -13,6 +18,8 @@ export const RECORD_BYTES_MAX = 8 * 1024 * 1024;
 
 const NUMBER = /(?<![\d.eE+-])-?\d+(?:\.\d+)?(?![\d.eE])/y;
 const MINUS = 0x2d;
+/** An escape, a quote, a trailing comma, or a number that is not finite as Python, Go and C print it. */
+const MARKS = /\\.|"|,(?=\s*[\]}])|[+-]?(?:nan|inf(?:inity)?)(?=\s*[,\]}])/gi;
 
 /** Parses pieces of UTF-8 as one text. */
 export function parseJsonBytes(...pieces: readonly Buffer[]): ParsedJson {
@@ -26,11 +33,29 @@ export function parseJson(text: string): ParsedJson {
   if (isTooDeep) return { kind: 'rejected', reason: `nested more than ${JSON_NESTING_MAX} levels deep` };
   if (values > RECORD_VALUES_MAX)
     return { kind: 'rejected', reason: `made of more than the ${RECORD_VALUES_MAX} values that one record may have` };
+  const exact = longNumbers.length === 0 ? text : withQuotes(text, longNumbers);
+  const parsed = parseStrictly(exact);
+  if (parsed.kind === 'ok') return parsed;
+  const standard = standardized(exact);
+  return standard === exact ? parsed : parseStrictly(standard);
+}
+
+function parseStrictly(text: string): ParsedJson {
   try {
-    return { kind: 'ok', value: JSON.parse(longNumbers.length === 0 ? text : withQuotes(text, longNumbers)) };
+    return { kind: 'ok', value: JSON.parse(text) };
   } catch (error) {
     return { kind: 'rejected', reason: `not valid JSON: ${messageOf(error)}` };
   }
+}
+
+/** Outside of strings, quotes the numbers that are not finite, and blanks out trailing commas. */
+function standardized(text: string): string {
+  let isInString = false;
+  return text.replaceAll(MARKS, (mark) => {
+    if (mark === '"') isInString = !isInString;
+    if (isInString || mark === '"' || mark.startsWith('\\')) return mark;
+    return mark === ',' ? ' ' : `"${mark}"`;
+  });
 }
 
 /** Quotes numbers that would lose digits as a double, such as `1234567890123456789`. */
