@@ -4,10 +4,12 @@ import { Gate, GatedSubscription, type Verdict } from '@muster/messaging';
 import type { OnApplicationBootstrap, OnModuleDestroy } from '@nestjs/common';
 import { type Database, SHORT_MS_MAX } from '../database/database.js';
 import { queryRows } from '../database/query-rows.js';
-import { formatLabel, judgeDatabase, type Seat } from './group-database.js';
+import { formatLabel, judgeDatabase, mayBecomeFinal, type Seat } from './group-database.js';
 
 /** A replica has the same id. A database that was loaded from a dump has another, because its table is a new object. */
-const READ_ID = `SELECT id || '/' || tableoid::text AS id FROM consumer_database`;
+const READ_ID = `
+  SELECT id || '/' || tableoid::text AS id, EXISTS (SELECT FROM bus_position WHERE consumer_group = $1) AS has_stored
+  FROM consumer_database`;
 const UNDECIDED: Verdict = { state: 'undecided', reason: 'comparing its database with that of its group' };
 /**
  * A conflict that outlasts the session of a killed consumer lasts until a restart. Otherwise the wrong database would
@@ -20,6 +22,8 @@ export interface DatabaseGateParts {
   readonly bus: Pick<MessageBus, 'groupLabels'>;
   readonly group: string;
   readonly nodeId: string;
+  /** Whether `database.url` is set. */
+  readonly isConfigured: boolean;
   readonly logger: Logger;
   readonly nowMs?: () => number;
 }
@@ -59,10 +63,13 @@ export class DatabaseGate implements OnApplicationBootstrap, OnModuleDestroy {
 
   /** Null keeps the current verdict. */
   async judge(current: Verdict): Promise<Verdict | null> {
-    const { database, bus, group, nodeId, nowMs = () => performance.now() } = this.parts;
-    const [row] = await database.use((manager) => queryRows<{ id: string }>(manager, READ_ID, []), {
-      withinMs: SHORT_MS_MAX,
-    });
+    const { database, bus, group, nodeId, isConfigured, nowMs = () => performance.now() } = this.parts;
+    const [row] = await database.use(
+      (manager) => queryRows<{ id: string; has_stored: boolean }>(manager, READ_ID, [group]),
+      {
+        withinMs: SHORT_MS_MAX,
+      },
+    );
     const databaseId = row?.id ?? '';
     if (this.seat !== null && this.seat.databaseId !== databaseId) {
       // The address now leads to another database, so the consumer leaves the group and applies again.
@@ -74,9 +81,10 @@ export class DatabaseGate implements OnApplicationBootstrap, OnModuleDestroy {
     const labels = (await bus.groupLabels?.(group)) ?? null;
     if (labels === null) return null;
     const isMember = current.state === 'open';
-    if (this.seat === null || !isMember) this.seat = { databaseId, sinceUnixMs: Date.now(), nodeId };
+    const standing = !isConfigured ? 'fallback' : row?.has_stored === true ? 'proven' : 'configured';
+    if (this.seat === null || !isMember) this.seat = { databaseId, sinceUnixMs: Date.now(), nodeId, standing };
     const verdict = judgeDatabase(this.seat, isMember, labels);
-    if (current.state !== 'refused') this.refusedSinceMs = nowMs();
+    if (current.state !== 'refused' || !mayBecomeFinal(this.seat, labels)) this.refusedSinceMs = nowMs();
     this.isFinal = verdict.state === 'refused' && nowMs() - this.refusedSinceMs > FINAL_AFTER_MS;
     return verdict;
   }

@@ -16,7 +16,14 @@ import { DatabaseGate } from './database-gate.js';
       provide: DatabaseGate,
       inject: [SERVICE_CONFIG, SERVICE_HOST, MESSAGE_BUS, Database],
       useFactory: (config: ConsumerConfig, { nodeId, logger }: ServiceHost, bus: MessageBus, database: Database) =>
-        new DatabaseGate({ database, bus, group: busGroupOf(config), nodeId, logger }),
+        new DatabaseGate({
+          database,
+          bus,
+          group: busGroupOf(config),
+          nodeId,
+          logger,
+          isConfigured: config.database.url !== undefined,
+        }),
     },
   ],
   exports: [DatabaseGate],
