@@ -83,6 +83,36 @@ else {
   );
 
   test(
+    'of two clusters without coordinators, the one that produces has the topics, and `muster dlq` knows it',
+    async () => {
+      const settingsOf = async (cluster: string) => ({
+        MUSTER_KAFKA_PREFIX: `${prefix}alone.`,
+        MUSTER_CLUSTER_COORDINATORS: await urlOf(`${cluster}-gateway`),
+      });
+      for (const cluster of ['shop', 'demo']) {
+        const alone = { MUSTER_CLUSTER_BACKEND: 'sqlite', MUSTER_CLUSTER_COORDINATORS: '', KAFKA_BROKERS: '' };
+        await start(`${cluster}-gateway`, { ...alone, MUSTER_CLUSTER_NAME: cluster });
+      }
+      for (const name of ['shop-gateway', 'demo-gateway']) await untilReady(name);
+      await start('shop-producer', await settingsOf('shop'));
+      await untilReady('shop-producer');
+      await start('demo-producer', await settingsOf('demo'));
+      await untilSays('demo-producer', '/health/ready', /belong to another cluster.*gateways\.shop/);
+      expect([await post('demo-producer'), await post('shop-producer')]).toEqual([false, true]);
+
+      const env = { MUSTER_BUS_URL: `kafka://${brokers}`, ...(await settingsOf('demo')) };
+      const dlq = Service.start('dlq', [programOf('cli'), 'dlq', 'list'], env);
+      await until(
+        'dlq to refuse',
+        START_MS,
+        async () => /another cluster.*gateways\.shop/.exec(dlq.output) ?? undefined,
+      );
+      await stop('shop-gateway', 'demo-gateway', 'shop-producer', 'demo-producer');
+    },
+    3 * START_MS,
+  );
+
+  test(
     'a consumer with another database takes no partitions and answers no query, until the group has moved',
     async () => {
       await start('live-consumer-2');

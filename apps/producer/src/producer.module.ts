@@ -23,7 +23,7 @@ import { SyslogModule } from './syslog/syslog.module.js';
 export class ProducerModule {
   static forRoot(config: ProducerConfig, host: ServiceHost): DynamicModule {
     const token = tokenSource(config.access);
-    const bus = memberBus({ config, host }, token);
+    const bus = memberBus({ config, host, isProducer: true }, token);
     const coordinators = coordinatorSource(config.cluster.coordinators);
     return {
       module: ProducerModule,

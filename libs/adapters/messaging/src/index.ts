@@ -2,7 +2,8 @@ export { type BusAddress, createMessageBus, parseBusUrl } from './create-message
 export { GroupReader } from './kafka/groups/group-reader.js';
 export { kafkaOptions, type KafkaSettings, serviceBus, type ServiceBusParts } from './service-bus.js';
 export { coordinatorBus, type KafkaOwnership, memberBus, WITHOUT_KAFKA } from './ownership/cluster-bus.js';
-export { KAFKA_USE_PATH, type KafkaUse } from './ownership/kafka-use.js';
+export { KAFKA_USE_PATH, type KafkaUse, useWithoutCoordinators } from './ownership/kafka-use.js';
+export { findOwner, type FoundOwner } from './ownership/find-owner.js';
 export { Gate, OPEN, type Verdict } from './shared/gate.js';
 export { GatedSubscription } from './shared/gated-subscription.js';
 export { type MessageBusOptions } from './shared/options.js';

@@ -6,10 +6,15 @@ import type { CliContext } from '../../context.js';
 import { CliError, EXIT } from '../../exit-codes.js';
 import { findHome, readState, stateFileOf } from '../../local-cluster/state-file.js';
 
-/** With `access`, because `MUSTER_TOKEN` would be an unknown variable otherwise. */
-const schema = z.strictObject({ access: sections.access, bus: sections.bus, kafka: sections.kafka });
+const { access, bus, cluster, kafka, tls } = sections;
+const schema = z.strictObject({ access, bus, cluster, kafka, tls });
+export type BusSettings = z.output<typeof schema>;
 
-export function busSettingsFor({ env, cwd }: CliContext, data: string | undefined): z.output<typeof schema> {
+/** Empty for the default, at which an unrelated cluster may run on this machine. */
+export const namedCoordinators = ({ cluster: { coordinators } }: BusSettings): readonly string[] =>
+  coordinators.join() === cluster.parse({}).coordinators.join() ? [] : coordinators;
+
+export function busSettingsFor({ env, cwd }: CliContext, data: string | undefined): BusSettings {
   const isSet = (name: string): boolean => variableOf(env, name) !== null;
   const home = findHome(cwd, data);
   // MUSTER_URL points all other commands away from the local cluster.

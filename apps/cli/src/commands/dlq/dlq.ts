@@ -8,6 +8,7 @@ import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { sameCluster } from '../../options/cluster-urls.js';
 import { printable } from '../../terminal/printable.js';
 import { busSettingsFor } from './bus-settings.js';
+import { checkOwner } from './check-owner.js';
 import { type Letter, type Source, sourceOf, whyNoRetry, withValue } from './letter.js';
 import { DeadLetterQueue } from './dead-letter-queue.js';
 import { letterJson, letterLines, listLines, type Summary } from './letter-view.js';
@@ -100,7 +101,9 @@ async function withBox<T>(
 ): Promise<T> {
   let box: DeadLetterQueue | undefined;
   try {
-    box = new DeadLetterQueue(busSettingsFor(context, data));
+    const settings = busSettingsFor(context, data);
+    await checkOwner(context, settings);
+    box = new DeadLetterQueue(settings);
     return await use(box);
   } catch (cause) {
     throw cause instanceof CliError ? cause : new CliError(EXIT.failed, messageOf(cause), { cause });

@@ -5,7 +5,7 @@
  * that, whereas a topic of its own would need new ACLs. Kafka forgets it after `offsets.retention.minutes`.
  */
 import { withinMsOrThrow } from '@muster/base';
-import { HEARTBEATS_TOPIC } from '@muster/contracts';
+import { HEARTBEATS_TOPIC, LOGS_TOPIC } from '@muster/contracts';
 import type { Cluster } from 'kafkajs';
 import type { FencedClient } from './fenced-client.js';
 import { clusterOf } from './internals/clusters.js';
@@ -16,7 +16,7 @@ export interface Mark {
   readonly owner: string;
   /** `cluster.name`, for messages. */
   readonly cluster: string;
-  /** The group of coordinators that wrote the mark. */
+  /** The group of coordinators that wrote the mark; empty if a producer did. */
   readonly clusterId: string;
 }
 
@@ -24,8 +24,11 @@ export interface Mark {
 export type FoundMark = Mark | 'none' | 'hidden';
 
 const GROUP_PREFIX = 'coordinator-';
-/** No node id begins with an underscore, so this is no coordinator's group. */
-const MARK_GROUP = `${GROUP_PREFIX}_owner`;
+/** No node id begins with an underscore, so these are no coordinator's groups. */
+const PLACES = {
+  coordinators: { group: `${GROUP_PREFIX}_owner`, topic: HEARTBEATS_TOPIC.name },
+  producers: { group: `${GROUP_PREFIX}_none`, topic: LOGS_TOPIC.name },
+} as const;
 /** Monitors of lag take this offset for none. */
 const NO_OFFSET = '-1';
 const NO_GENERATION = -1;
@@ -41,10 +44,14 @@ export class KafkaMarks {
   #session: { readonly client: FencedClient; readonly cluster: Cluster } | null = null;
   #hiddenUntilMs = 0;
 
-  constructor(private readonly link: KafkaLink) {
+  /** Producers mark the topics where a cluster has no coordinators. Release 2.0 reads only the mark of coordinators. */
+  constructor(
+    private readonly link: KafkaLink,
+    writer: keyof typeof PLACES,
+  ) {
     this.#prefix = link.settings.kafka.prefix ?? '';
-    this.#groupId = this.#prefix + MARK_GROUP;
-    this.#topic = this.#prefix + HEARTBEATS_TOPIC.name;
+    this.#groupId = this.#prefix + PLACES[writer].group;
+    this.#topic = this.#prefix + PLACES[writer].topic;
   }
 
   async read(): Promise<FoundMark> {
@@ -56,7 +63,7 @@ export class KafkaMarks {
     return text === '' ? 'none' : (JSON.parse(text) as Mark);
   }
 
-  /** False if the ACLs forbid it. Rejects while the topic of heartbeats is missing. */
+  /** False if the ACLs forbid it. Rejects while its topic is missing. */
   async write(mark: Mark): Promise<boolean> {
     const partitions = [{ partition: 0, offset: NO_OFFSET, metadata: JSON.stringify(mark) }];
     const topics = [{ topic: this.#topic, partitions }];

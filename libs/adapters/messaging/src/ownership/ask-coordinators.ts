@@ -8,7 +8,7 @@ type Answer = MemberFacts['answer'];
 const ANSWER_MS_MAX = 2000;
 const ANSWER_BYTES_MAX = 64 * 1024;
 /** During a start or an upgrade, coordinators differ in what they know. The first of these counts. */
-const PRECEDENCE = ['open', 'refused', 'undecided', 'unaware'] as const;
+const PRECEDENCE = ['open', 'refused', 'undecided', 'unused', 'unaware'] as const;
 
 export async function askCoordinators(
   coordinators: readonly string[],
@@ -24,7 +24,7 @@ export async function askCoordinators(
     if (status === 404) return 'unaware';
     if (status !== 200) return 'unanswered';
     const use = JSON.parse(text) as KafkaUse;
-    return use.state === 'unused' ? 'unaware' : use;
+    return use.state === 'unused' && use.owner === null ? 'unaware' : use;
   };
   const urls = await coordinatorAddresses(coordinators).catch(() => []);
   const answers = await Promise.all(urls.map((url) => ask(url).catch((): Answer => 'unanswered')));

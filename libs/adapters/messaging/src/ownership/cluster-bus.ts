@@ -8,10 +8,11 @@ import { Gate, type Verdict } from '../shared/gate.js';
 import { GatedBus } from '../shared/gated-bus.js';
 import { withPrefix } from '../shared/prefixed-bus.js';
 import { askCoordinators } from './ask-coordinators.js';
-import { KafkaMarks } from '../kafka/kafka-marks.js';
 import type { KafkaUse } from './kafka-use.js';
+import { OwnerMarks } from './owner-marks.js';
 import { OwnerMemory } from './owner-memory.js';
-import { judgeMember, UNDECIDED } from './owner-rules.js';
+import { judgeMember, ownerToMark, UNDECIDED } from './owner-rules.js';
+import { ProducerClaim } from './producer-claim.js';
 import { type CoordinatorGroup, TopicClaim } from './topic-claim.js';
 
 export interface ClusterBusParts extends ServiceBusParts {
@@ -24,6 +25,8 @@ export interface ClusterBusParts extends ServiceBusParts {
     readonly node: { readonly dataDir: string };
     readonly tls: ClientTlsOptions;
   };
+  /** Whether this service marks the topics if its cluster has no coordinators. */
+  readonly isProducer?: boolean;
 }
 
 /** How a coordinator's claim on the topics stands. */
@@ -46,14 +49,20 @@ export function memberBus(parts: ClusterBusParts, token: () => string | undefine
   const { cluster, kafka, node } = parts.config;
   const tls = new ClientTls({ ...parts.config.tls, pin: cluster.pin });
   const memory = new OwnerMemory(node.dataDir, [cluster.name, ...cluster.coordinators.toSorted()], parts.host.logger);
+  const write = marks.ofProducers.write.bind(marks.ofProducers);
+  const claim = new ProducerClaim({ write, cluster: cluster.name, logger: parts.host.logger });
   gate.start(async (current): Promise<Verdict | null> => {
     const found = await marks.read();
     const knownOwners = [kafka.owner, memory.owner].filter((owner) => owner !== undefined);
     const isKnown = typeof found === 'object' ? knownOwners.includes(found.owner) : false;
     const isSettled = isKnown || (found === 'hidden' && current.state === 'open');
     const answer = isSettled ? 'unanswered' : await askCoordinators(cluster.coordinators, token(), tls);
-    const verdict = judgeMember({ found, prefix: kafka.prefix, knownOwners, answer }, current);
-    if (verdict?.state === 'open' && typeof answer === 'object' && answer.owner !== null) memory.remember(answer.owner);
+    const verdict = judgeMember({ found, cluster: cluster.name, prefix: kafka.prefix, knownOwners, answer }, current);
+    if (verdict?.state !== 'open') return verdict;
+    const owner = parts.isProducer === true ? ownerToMark(found, answer) : null;
+    const held = owner === null ? null : await claim.judge(found, owner, current);
+    if (held !== null) return held;
+    if (typeof answer === 'object' && answer.owner !== null) memory.remember(answer.owner);
     return verdict;
   });
   return bus;
@@ -70,7 +79,11 @@ export function coordinatorBus(parts: ClusterBusParts): { bus: MessageBus; owner
   const ownership: KafkaOwnership = {
     start(group, onChange) {
       const started = new TopicClaim({
-        marks,
+        marks: {
+          read: () => marks.read(),
+          write: (mark) => marks.ofCoordinators.write(mark),
+          listReaders: () => marks.ofCoordinators.listReaders(),
+        },
         memory,
         group,
         cluster: cluster.name,
@@ -87,12 +100,12 @@ export function coordinatorBus(parts: ClusterBusParts): { bus: MessageBus; owner
 }
 
 /** Null for the embedded bus, whose socket belongs to one cluster. */
-function gatedKafka(parts: ClusterBusParts): { bus: MessageBus; gate: Gate; marks: KafkaMarks } | null {
+function gatedKafka(parts: ClusterBusParts): { bus: MessageBus; gate: Gate; marks: OwnerMarks } | null {
   const { config, host } = parts;
   const address = parseBusUrl(config.bus.url);
   if (address.kind !== 'kafka') return null;
   const kafka = new KafkaBus(address.brokers, busOptionsOf(parts));
-  const marks = new KafkaMarks(kafka.link);
+  const marks = new OwnerMarks(kafka.link);
   const gate = new Gate(UNDECIDED.reason, host.logger);
   const onClose = (): void => {
     gate.stop();

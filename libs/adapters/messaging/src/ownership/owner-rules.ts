@@ -2,7 +2,8 @@
  * Decides whether the topics on a Kafka belong to the cluster of this process. Pure.
  *
  * Coordinators leave a mark on Kafka, which names the owner of the topics. The owner's id stays the same when the
- * group of coordinators is founded anew. A mark is never taken from a silent owner, because that may be a production
+ * group of coordinators is founded anew. Without coordinators, gateways name the owner and producers leave the mark.
+ * A mark is never taken from a silent owner, because that may be a production
  * cluster in an outage.
  */
 import type { FoundMark, Mark } from '../kafka/kafka-marks.js';
@@ -21,6 +22,7 @@ export interface CoordinatorFacts {
 
 export interface MemberFacts {
   readonly found: FoundMark;
+  readonly cluster: string;
   readonly prefix: string;
   /** `kafka.owner`, and the owner under which this process last used the topics. */
   readonly knownOwners: readonly string[];
@@ -42,24 +44,16 @@ export function chooseMark(facts: CoordinatorFacts): Mark | Verdict {
   if (found.clusterId === clusterId || [configuredOwner, rememberedOwner].includes(found.owner))
     return { owner: configuredOwner ?? found.owner, cluster, clusterId };
   return refused(
-    `${belongTo(found)}: ${OWN_PREFIX}. Only if these coordinators replace the lost ones of that cluster, start them with kafka.owner: ${found.owner}`,
+    `${belongTo(found)}: ${OWN_PREFIX}. Only if these coordinators ${found.clusterId === '' ? 'take over' : 'replace the lost ones of'} that cluster, start them with kafka.owner: ${found.owner}`,
   );
 }
 
 /** Null keeps the current verdict. */
-export function judgeMember({ found, prefix, knownOwners, answer }: MemberFacts, current: Verdict): Verdict | null {
-  if (typeof found !== 'string') {
-    if (knownOwners.includes(found.owner)) return OPEN;
-    if (typeof answer === 'object' && answer.owner === found.owner) return OPEN;
-    if (typeof answer === 'object' && answer.state === 'undecided') return UNDECIDED;
-    return refused(
-      answer === 'unanswered'
-        ? `the Kafka topics belong to a cluster named "${found.cluster}", and this service waits until its coordinators confirm that it is theirs: check cluster.coordinators and access.token, or, if it is another cluster, ${OWN_PREFIX}`
-        : `${belongTo(found)}: ${OWN_PREFIX}`,
-    );
-  }
+export function judgeMember(facts: MemberFacts, current: Verdict): Verdict | null {
+  const { found, prefix, knownOwners, answer } = facts;
+  if (typeof found !== 'string') return judgeMarked(found, facts);
   if (found === 'hidden' && knownOwners.length > 0) return OPEN;
-  if (answer === 'unaware') return OPEN;
+  if (answer === 'unaware' || (typeof answer === 'object' && answer.state === 'unused')) return OPEN;
   if (answer === 'unanswered') {
     if (current.state !== 'undecided') return null;
     return found === 'none'
@@ -74,6 +68,36 @@ export function judgeMember({ found, prefix, knownOwners, answer }: MemberFacts,
     return refused(`the coordinators have found that the Kafka topics belong to another cluster: ${OWN_PREFIX}`);
   // A coordinator that restarts must not interrupt a service that already works.
   return answer.state === 'open' ? OPEN : null;
+}
+
+function judgeMarked(found: Mark, { cluster, knownOwners, answer }: MemberFacts): Verdict {
+  if (knownOwners.includes(found.owner)) return OPEN;
+  if (typeof answer === 'object' && answer.owner === found.owner) return OPEN;
+  // During an upgrade, this service may ask only gateways that name no owner yet.
+  if (answer === 'unaware' && found.clusterId === '' && found.cluster === cluster) return OPEN;
+  if (typeof answer === 'object' && answer.state === 'undecided') return UNDECIDED;
+  return refused(
+    answer === 'unanswered'
+      ? `the Kafka topics belong to a cluster named "${found.cluster}", and this service waits until its coordinators confirm that it is theirs: check cluster.coordinators and access.token, or, if it is another cluster, ${OWN_PREFIX}`
+      : `${belongTo(found)}: ${OWN_PREFIX}${found.clusterId === '' ? `. Only if that cluster was renamed to this one, start its gateways with kafka.owner: ${found.owner}` : ''}`,
+  );
+}
+
+/** Whether marked topics are those of the cluster that a command was pointed at; null if nothing tells. */
+export function judgeCommand(
+  found: Mark,
+  configuredOwner: string | undefined,
+  answer: MemberFacts['answer'],
+): boolean | null {
+  if (configuredOwner === found.owner) return true;
+  if (typeof answer === 'object' && answer.state !== 'undecided') return answer.owner === found.owner;
+  return configuredOwner === undefined ? null : false;
+}
+
+/** For a producer that may use the topics: the owner whose mark it keeps on Kafka. Null if coordinators keep it. */
+export function ownerToMark(found: FoundMark, answer: MemberFacts['answer']): string | null {
+  if (typeof found === 'object') return found.clusterId === '' ? found.owner : null;
+  return typeof answer === 'object' && answer.state === 'unused' ? answer.owner : null;
 }
 
 const belongTo = ({ cluster, owner }: Mark): string =>

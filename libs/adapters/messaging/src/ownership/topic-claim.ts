@@ -7,7 +7,7 @@ import type { OwnerMemory } from './owner-memory.js';
 import { chooseMark, UNDECIDED, USED_WITHOUT_MARK } from './owner-rules.js';
 
 /** Far less than the time after which Kafka forgets committed offsets. */
-const RENEW_EVERY_MS = 600_000;
+export const RENEW_EVERY_MS = 600_000;
 /** A service that speaks Kafka's protocol may accept a mark and not keep it. */
 const CLAIMS_MAX = 10;
 
