@@ -109,6 +109,7 @@ services:
       POSTGRES_OUTSIDE: 127.0.0.1:${POSTGRES_PORT:-5432}
       GATEWAY_OUTSIDE: http://${GATEWAY_BIND:-127.0.0.1}:${GATEWAY_PORT:-8080}
       REDIS_OUTSIDE: 127.0.0.1:${REDIS_PORT:-6379}
+      STACK_INTERFACE: eth0
     volumes:
       - cluster-secrets:/run/muster/cluster
       - gossip-secrets:/run/muster/gossip

@@ -11,6 +11,7 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 
 const { env } = process;
@@ -133,6 +134,10 @@ const databaseUrl = (address) => `postgres://${login('muster', kept('database/pa
 /** A port that is published on every address is reached on loopback. */
 const reachable = (urls = '') => urls.replaceAll('//0.0.0.0:', '//127.0.0.1:');
 
+/** The networks of this container's interface, which it shares with the rest of the stack. */
+const containerNetworks = () =>
+  (networkInterfaces()[env.STACK_INTERFACE ?? ''] ?? []).filter(({ scopeid }) => !scopeid).map(({ cidr }) => cidr);
+
 function show() {
   const isOpen = exposed.length === 0 && env.REQUIRE_TOKENS !== 'true';
   const lines = {
@@ -141,7 +146,7 @@ function show() {
     MUSTER_CLUSTER_SECRET: kept('cluster/secret'),
     MUSTER_TOKEN: kept('access/agent-token'),
     // For a producer or consumer on this machine, to which the containers are other machines.
-    ...(isOpen && { MUSTER_ACCESS_OPEN: 'true' }),
+    ...(isOpen && { MUSTER_ACCESS_OPEN_NETWORKS: containerNetworks().join() }),
     MUSTER_NODE_ADVERTISE_HOST: 'host.docker.internal',
     DATABASE_URL: databaseUrl(env.POSTGRES_OUTSIDE),
     REDIS_URL: redisUrl(env.REDIS_OUTSIDE),

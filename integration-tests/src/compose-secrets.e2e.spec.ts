@@ -1,6 +1,7 @@
 /** `docker/secrets.mjs` and `docker/access.sh` as the compose stack runs them, on folders in place of volumes. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { scratchFolder } from '@muster/test-cluster';
 import { repositoryFile } from './repository.js';
@@ -135,7 +136,9 @@ describe('a service', () => {
     [{ ...LOCAL, REQUIRE_TOKENS: 'true' }, false],
   ])('with %j runs open: %s', (given, isOpen) => {
     expect(settingsOf(given)).toEqual(isOpen ? ['OPEN'] : ['ROLES_FILE', 'TOKEN_FILE']);
-    expect(run(given, 'show').includes('MUSTER_ACCESS_OPEN=true')).toBe(isOpen);
+    const [loopback = ''] = Object.entries(networkInterfaces()).find(([, all]) => all?.[0]?.internal) ?? [];
+    const opened = run({ ...given, STACK_INTERFACE: loopback }, 'show').match(/^MUSTER_ACCESS_[^,\n]*/gm) ?? [];
+    expect(opened).toEqual(isOpen ? ['MUSTER_ACCESS_OPEN_NETWORKS=127.0.0.1/8'] : []);
   });
 
   test('whose data ran open goes on so on loopback, and is closed only when that is asked for', () => {

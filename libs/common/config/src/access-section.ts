@@ -12,6 +12,14 @@ export const access = z.strictObject({
   open: z.boolean().optional().meta({
     doc: 'True serves other machines without tokens; `access.rolesFile` overrules it. False confirms that a data folder which ran open is to be closed.',
   }),
+  openNetworks: z
+    .array(z.union([z.cidrv4(), z.cidrv6()], 'must be a network, such as 172.18.0.0/16'))
+    .max(16)
+    .default([])
+    .meta({
+      doc: 'Networks that a service without tokens serves like its own machine, such as that of the containers on it. `access.rolesFile` overrules it.',
+      range: 'at most 16',
+    }),
   openReads: z.boolean().default(false).meta({
     doc: 'Lets anybody read members, problems, history and log records. Set it at every service.',
   }),

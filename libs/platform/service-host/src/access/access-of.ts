@@ -6,7 +6,7 @@ import type { Exceptions } from './route-rule.js';
 import { readTokens, type Token } from './tokens.js';
 
 export interface AccessConfig {
-  readonly access: AccessModeSettings['access'] & Exceptions;
+  readonly access: AccessModeSettings['access'] & Exceptions & { readonly openNetworks?: readonly string[] };
   readonly cluster: { readonly secret?: string | undefined; readonly secretFile?: string | undefined };
 }
 

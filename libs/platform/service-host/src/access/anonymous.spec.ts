@@ -42,6 +42,16 @@ test('an exception opens its own kind of route, and no other', () => {
   expect([codeOf(settings, 'scraper', THERE), codeOf(settings, 'reader', THERE)]).toEqual([null, 'LOCAL_ONLY']);
 });
 
+test('an open network is served, but no other, and not where certificates are required', () => {
+  const access = { openNetworks: ['172.18.0.0/16', 'fd00::/64'] };
+  const codes = (settings: object) =>
+    ['::ffff:172.18.0.5', 'fd00::5', '172.19.0.5'].map((remoteAddress) =>
+      codeOf(settings, 'poster', { ...THERE, remoteAddress }, { 'x-forwarded-for': '172.18.0.1' }),
+    );
+  expect(codes({ access })).toEqual([null, null, 'LOCAL_ONLY']);
+  expect(codes({ access, tls: { clientCerts: 'require' } })).not.toContain(null);
+});
+
 test('where certificates are required, only a caller with one is served, also under access.open', () => {
   const settings = { tls: { clientCerts: 'require' }, access: { open: true } };
   const codes = [true, false].map((authorized) => codeOf(settings, 'scraper', { ...THERE, authorized }));

@@ -1,5 +1,6 @@
 /** Decides who is served without a credential, on a route for which the settings require no token. */
 import type { IncomingMessage } from 'node:http';
+import { BlockList, isIPv4 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { LogThrottle, unmappedIp } from '@muster/base';
 import { accessModeOf } from '@muster/config';
@@ -16,6 +17,7 @@ export function anonymousCheck(config: HostedConfig, service: string, logger: Lo
   const { access = {}, tls } = config;
   const mode = accessModeOf({ access, tls });
   const ownNames = ownNamesOf(config);
+  const isInOpenNetwork = networkCheck(mode === 'local' ? (access.openNetworks ?? []) : []);
   const throttle = new LogThrottle();
   const localOnly = `this ${service} has no tokens, so it serves only its own machine: set access.rolesFile there, or access.open if everybody who reaches it is trusted (docs/operating/security.md)`;
   const refuse = (refusal: AppError, { socket }: IncomingMessage): AppError => {
@@ -27,7 +29,8 @@ export function anonymousCheck(config: HostedConfig, service: string, logger: Lo
   return (allow, request) => {
     const { method = '', headers, socket } = request;
     const isCertified = mode === 'certificates' && 'authorized' in socket && socket.authorized === true;
-    if (mode !== 'open' && !isCertified && !isOpenedBy(access, allow) && !isLocal(request))
+    const isOpen = mode === 'open' || isInOpenNetwork(unmappedIp(socket.remoteAddress));
+    if (!isOpen && !isCertified && !isOpenedBy(access, allow) && !isLocal(request))
       return refuse(new AppError('LOCAL_ONLY', localOnly, { statusCode: 403 }), request);
     // DNS rebinding fails over HTTPS. Changes and upgrades are checked for every route, by their `Origin`.
     if (!isRead(method) || headers.upgrade !== undefined || 'encrypted' in socket) return null;
@@ -35,6 +38,14 @@ export function anonymousCheck(config: HostedConfig, service: string, logger: Lo
     const foreign = headers.host ? whyForeignHost(headers.host, ownNames) : null;
     return foreign === null ? null : refuse(new AppError('FOREIGN_PAGE', foreign, { statusCode: 403 }), request);
   };
+}
+
+function networkCheck(networks: readonly string[]): (address: string | undefined) => boolean {
+  const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIPv4(address) ? 'ipv4' : 'ipv6');
+  const list = new BlockList();
+  for (const [first = '', bits] of networks.map((network) => network.split('/')))
+    list.addSubnet(first, Number(bits), familyOf(first));
+  return (address) => networks.length > 0 && address !== undefined && list.check(address, familyOf(address));
 }
 
 /** Whether the request comes from this machine, also if a proxy on this machine has passed it on. */
