@@ -147,6 +147,16 @@ program
   );
 
 program
+  .command('durable-intake')
+  .description('answers and throughput of the embedded bus and database on a disk; a past release beside')
+  .option('--rounds <n>', 'of each load', count, 7)
+  .option('--release <commit>', 'a past release to run beside, such as 97d81d15')
+  .option('--json', 'machine-readable')
+  .action(async ({ rounds, release, json }: { rounds: number; release?: string; json?: boolean }) =>
+    print(await (await import('./durable-intake.js')).durableIntake({ rounds, release }), json),
+  );
+
+program
   .command('intake')
   .description('what a log record costs the producer, from a file and posted; a past release beside')
   .option('--records <n>', 'of each case', count, 200_000)
