@@ -15,6 +15,21 @@ test('DATABASE_URL names a server, as it does for other tools', () => {
 
 const faults = [
   {
+    name: 'a password with a # that is not encoded',
+    env: { DATABASE_URL: 'postgres://u:ge#heim@db/muster' },
+    names: /"postgres:\/\/u:\*\*\*@db\/muster".*%23$/,
+  },
+  {
+    name: 'a port that the driver refuses',
+    env: { DATABASE_URL: 'postgres://u:geheim@a,b:99999/muster' },
+    names: /database\.url.*port/,
+  },
+  {
+    name: 'channel binding without TLS',
+    env: { DATABASE_URL: 'postgres://db/muster?sslmode=disable&channel_binding=require' },
+    names: /channel_binding=require, which needs/,
+  },
+  {
     name: 'a database of another kind',
     env: { DATABASE_URL: 'mysql://db/muster' },
     names: /database\.url.*postgres:\/\/user/,

@@ -1,5 +1,5 @@
 /** Every setting of the consumer: what is accepted, what is the default, what it does. */
-import { httpSection, sections } from '@muster/config';
+import { httpSection, sections, urlText } from '@muster/config';
 import { z } from 'zod';
 import { problemOf } from './database/server/server-url.js';
 
@@ -12,9 +12,11 @@ const databaseName = z
   .regex(/^[a-z][a-z0-9_-]{0,31}$/, 'must be 1 to 32 lower-case letters, digits, - or _, beginning with a letter');
 
 const database = z.strictObject({
-  url: z
-    .string()
-    .regex(DATABASE_URL, 'must be "postgres://user:password@host:port/name" or "pglite://<folder>"')
+  url: urlText()
+    .regex(DATABASE_URL, {
+      error: 'must be "postgres://user:password@host:port/name" or "pglite://<folder>"',
+      abort: true,
+    })
     .superRefine((url, context) => {
       const problem = problemOf(url);
       if (problem !== null) context.addIssue({ code: 'custom', message: problem });

@@ -1,5 +1,6 @@
 /** Every setting of the gateway: what is accepted, what is the default, what it does. */
-import { httpSection, sections } from '@muster/config';
+import { httpSection, sections, urlText } from '@muster/config';
+import { problemOfRedisUrl } from '@muster/shared-store';
 import { z } from 'zod';
 import { discovery } from './discovery/settings.js';
 import { oidc, sessions } from './sign-in/settings.js';
@@ -124,9 +125,12 @@ const gateway = z.strictObject({
 });
 
 const redis = z.strictObject({
-  url: z
-    .string()
-    .regex(/^(rediss?:\/\/.+|sqlite:.+)$/, 'must be "redis://host:port" or "sqlite:<file>"')
+  url: urlText()
+    .regex(/^(rediss?:\/\/.+|sqlite:.+)$/, { error: 'must be "redis://host:port" or "sqlite:<file>"', abort: true })
+    .superRefine((url, context) => {
+      const problem = url.startsWith('sqlite:') ? null : problemOfRedisUrl(url);
+      if (problem !== null) context.addIssue({ code: 'custom', message: problem });
+    })
     .optional()
     .meta({
       doc: 'Where the last view is kept for the next start: `redis://host:port`, shared by all gateways, or `sqlite:<file>` for one machine.',

@@ -39,6 +39,7 @@ import { type AskProblems, PeerTrouble } from './peer-trouble.js';
 import { ProblemTracker } from './problem-tracker.js';
 import { factsOf, type Sources, whileNotCounted, withoutMajority } from './facts.js';
 import { observeProblems } from './problem-metrics.js';
+import { proxyFaults } from '@muster/net';
 import { receiversOf } from '../receivers/receivers.js';
 import type { NotifySettings } from '../receivers/settings.js';
 import { AgreedProblemStore } from './problem-store.js';
@@ -97,6 +98,7 @@ export class ProblemWatch {
   constructor(private readonly options: ProblemWatchOptions) {
     const { cluster, notify, inputs, clock, logger, metrics } = options;
     const receivers = receiversOf(notify);
+    if (receivers.length > 0) for (const fault of proxyFaults()) logger.error({}, `notifications may fail: ${fault}`);
     this.agreed = new ProblemTracker({ logger, stepState: inputs.state, store: new AgreedProblemStore(cluster) });
     this.peerTrouble = new PeerTrouble(options.askProblems);
     this.saved = new SavedProblemStore(options.folder, logger);

@@ -1,5 +1,5 @@
 /** The section `notify`. An address of a receiver is a secret: no message repeats it. */
-import { didYouMean } from '@muster/config';
+import { didYouMean, urlText } from '@muster/config';
 import { type Severity, severitySchema } from '@muster/contracts';
 import { z } from 'zod';
 import { links } from './link-settings.js';
@@ -11,7 +11,7 @@ const RECEIVERS_MAX = 50;
 export const SECRET_PREFIX = 'whsec_';
 
 const isAddress = (text: string): boolean => /^https?:\/\/\S+$/i.test(text) && URL.canParse(text);
-const address = z.string().trim().refine(isAddress, 'must be an http:// or https:// address');
+const address = urlText().refine(isAddress, 'must be an http:// or https:// address');
 
 const secret = z
   .string()
@@ -142,12 +142,10 @@ const fields = z.strictObject({
       defaultDoc: 'none',
       yamlExample: '{payments: {team: payments, emailTo: pay@example.com}}',
     }),
-  smtpUrl: z
-    .string()
-    .trim()
+  smtpUrl: urlText()
     .refine(
       (url) => parseSmtpUrl(url) !== null,
-      'must be smtp://USER@HOST:PORT or smtps://USER@HOST:PORT; the first may end in ?starttls=required or ?starttls=off. A password with special characters belongs in notify.smtpPassword',
+      'must be smtp://USER@HOST:PORT or smtps://USER@HOST:PORT; the first may end in ?starttls=required or ?starttls=off',
     )
     .optional()
     .meta({

@@ -1,4 +1,5 @@
 /** The settings of sign-in: where sessions are kept, and an OpenID Connect provider. */
+import { urlText } from '@muster/config';
 import { z } from 'zod';
 
 const HOUR_MS = 3_600_000;
@@ -52,16 +53,16 @@ export const sessions = z.strictObject({
 const names = z.array(z.string().min(1).max(256)).max(1000).default([]);
 
 export const oidc = z.strictObject({
-  issuer: z
-    .url({ protocol: /^https?$/ })
+  issuer: urlText()
+    .check(z.url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' }))
     .optional()
     .meta({
       doc: 'Issuer URL of an OpenID Connect provider. Setting it enables sign-in through that provider.',
     }),
   clientId: z.string().min(1).default('muster').meta({ doc: 'Client id of the gateways at the provider.' }),
   clientSecret: z.string().min(1).optional().meta({ doc: 'Client secret for that id.' }),
-  redirectUrl: z
-    .url({ protocol: /^https?$/ })
+  redirectUrl: urlText()
+    .check(z.url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' }))
     .optional()
     .meta({
       doc: 'Where the provider sends people back to: the address of the gateways as browsers know it, with `/login/oidc/callback`.',

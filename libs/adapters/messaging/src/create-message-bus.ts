@@ -1,4 +1,5 @@
 /** Chooses the adapter by the URL. The Kafka client is loaded only where Kafka is used. */
+import { brokersIn } from '@muster/base';
 import type { MessageBus } from '@muster/contracts';
 import { EmbeddedBus } from './embedded/embedded-bus.js';
 import { KafkaBus } from './kafka/kafka-bus.js';
@@ -18,9 +19,8 @@ export function parseBusUrl(url: string): BusAddress {
       throw new RangeError(`bus url '${url}' must name the socket by its absolute path: embedded:/path/to/bus.sock`);
     return { kind: 'embedded', socketPath };
   }
-  const brokers = url.startsWith('kafka://') ? url.slice('kafka://'.length).split(',') : [];
-  if (brokers.length > 0 && brokers.every((broker) => /^[^\s:/]+:\d{1,5}$|^\[[0-9a-fA-F:]+\]:\d{1,5}$/.test(broker)))
-    return { kind: 'kafka', brokers };
+  const brokers = brokersIn(url);
+  if (brokers !== null) return { kind: 'kafka', brokers };
   throw new RangeError('the bus url is neither embedded:/path/to/bus.sock nor kafka://host:port,host:port');
 }
 

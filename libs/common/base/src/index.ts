@@ -3,6 +3,7 @@ export { type BackOff, backOffMs, jitteredBackOffMs } from './back-off.js';
 export { isHarmlessWord } from './redaction/harmless-words.js';
 export { isSwitchedOff } from './is-switched-off.js';
 export { jsonIn } from './json-in.js';
+export { brokersIn } from './kafka-url.js';
 export { LogThrottle } from './log-throttle.js';
 export { savedText, undecodedAt, withLineFeeds } from './saved-text.js';
 export { TickTimer, untilTickMs } from './shared-ticks.js';

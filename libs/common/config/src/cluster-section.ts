@@ -1,10 +1,13 @@
 /** Cluster-wide settings: its name, and its coordinators or backend. */
 import { z } from 'zod';
+import { urlText } from './url-text.js';
 
-const coordinatorUrl = z.url({
-  protocol: /^(dns\+)?https?$/,
-  error: 'must be an http:// or https:// URL, or dns+http://name:port for all addresses of a name',
-});
+const coordinatorUrl = urlText().check(
+  z.url({
+    protocol: /^(dns\+)?https?$/,
+    error: 'must be an http:// or https:// URL, or dns+http://name:port for all addresses of a name',
+  }),
+);
 
 const fields = z.strictObject({
   name: z

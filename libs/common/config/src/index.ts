@@ -32,6 +32,7 @@ export { type ListedLine, listedLines } from './listed-lines.js';
 export { passFor, passOfDigest, type PassRole } from './pass.js';
 export { variableOf } from './placeholders.js';
 export { type ReadDocument, readDocument } from './read-document.js';
+export { urlText } from './url-text.js';
 export { WatchedText, type WatchedTextOptions } from './watched-text.js';
 export { withoutSecrets, withoutSecretsInProse } from './without-secrets.js';
 export { httpSection, LOG_SETTING_LEVELS, sections } from './sections.js';

@@ -1,5 +1,6 @@
 /** Kafka settings: prefix, codecs, certificates and authentication. `messaging` turns them into bus options. */
 import { z } from 'zod';
+import { urlText } from './url-text.js';
 
 const file = (doc: string) => z.string().min(1).optional().meta({ doc });
 const SASL_MECHANISMS = ['plain', 'scram-sha-256', 'scram-sha-512', 'oauthbearer'] as const;
@@ -21,7 +22,7 @@ const fields = z.strictObject({
     .meta({
       doc: 'Id under which this cluster [owns its topics](../operating/kafka.md#several-clusters-on-one-kafka). Never give two clusters the same.',
       range: '1 to 100 characters',
-      defaultDoc: 'the id of the first group of coordinators',
+      defaultDoc: 'the id of the first group of coordinators; without coordinators, `gateways.<cluster.name>`',
     }),
   compression: z
     .preprocess(lowerCase, z.enum(['none', 'gzip', 'snappy', 'lz4', 'zstd']))
@@ -69,8 +70,8 @@ const fields = z.strictObject({
   tokenFile: file(
     'For `oauthbearer`: file that contains the token, read at every log-in. Another program must renew it.',
   ),
-  tokenUrl: z
-    .url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' })
+  tokenUrl: urlText()
+    .check(z.url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' }))
     .optional()
     .meta({ doc: 'For `oauthbearer`: token endpoint of the identity provider, called with the client id and secret.' }),
   tokenScope: z.string().min(1).optional().meta({ doc: 'For `kafka.tokenUrl`: the scope to ask for.' }),

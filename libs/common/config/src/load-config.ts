@@ -12,6 +12,7 @@ import { didYouMean } from './did-you-mean.js';
 import { type Environment, plainEnvironment } from './environment.js';
 import { fileSettings, isMap, sectionOf, shownAsSection } from './file-settings.js';
 import { choiceOf, fromText, fromYaml, millisecondsOf } from './from-text.js';
+import { firstInvisible } from './invisible.js';
 import { isToolVariable, KNOWN_SECTIONS } from './known-names.js';
 import { choicesOf, envName, type Leaf, leavesOf, sectionsOf } from './leaf.js';
 import { filled } from './placeholders.js';
@@ -159,13 +160,18 @@ const mayBeSecret = (key: string, value: unknown): boolean =>
 /** A mistyped name may hold a secret, so only short numbers and booleans are quoted. */
 const HARMLESS = /^(\d{0,6}|true|false)$/i;
 
+function secretWith(value: unknown): string {
+  const invisible = firstInvisible(JSON.stringify(value) ?? '');
+  return invisible === null ? 'a secret' : `a secret with ${invisible}`;
+}
+
 function problemOf(leaf: Leaf, given: Given | null, rule: string): string {
   const value =
     given === null
       ? leaf.defaultValue === undefined
         ? 'not set'
         : `${shown(leaf.defaultValue)} (default)`
-      : `${mayBeSecret(leaf.key, given.written) ? 'a secret' : shown(given.written)} from ${given.from}`;
+      : `${mayBeSecret(leaf.key, given.written) ? secretWith(given.written) : shown(given.written)} from ${given.from}`;
   // The error message for an address may quote a part of it.
   return `${leaf.key} (${leaf.env}) is ${value}: ${leaf.key.endsWith('.url') ? withoutNamedSecrets(rule) : rule}`;
 }

@@ -4,6 +4,7 @@
  * A limit here is where a value stops making sense; what is sensible is written in `range`.
  */
 import { resolve } from 'node:path';
+import { brokersIn } from '@muster/base';
 import { z } from 'zod';
 import { access, accounts } from './access-section.js';
 import { cluster } from './cluster-section.js';
@@ -12,15 +13,10 @@ import { kafka } from './kafka-section.js';
 import { tls } from './tls-section.js';
 
 const NODE_ID = /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/;
-const HOST_PORT = /^(\[[0-9a-fA-F:]+\]|[A-Za-z0-9._-]+):\d{1,5}$/;
+const NO_LOGIN = 'must have no log-in: set kafka.username and kafka.password';
 const WHERE_TO = 'must be "embedded:<path of a socket>" or "kafka://host:port,host:port"';
 
-const isKafkaUrl = (url: string): boolean =>
-  url.startsWith('kafka://') &&
-  url
-    .slice(8)
-    .split(',')
-    .every((broker) => HOST_PORT.test(broker.trim()));
+const hasKafkaLogin = (url: string): boolean => /^(kafka:\/\/|(?!embedded:|\w+:\/\/)).*@/s.test(url);
 const isEmbeddedUrl = (url: string): boolean => url.startsWith('embedded:') && url.length > 'embedded:'.length;
 /**
  * `KAFKA_BROKERS` holds a bare list, as it does for other tools; a socket is named by its absolute path, whoever opens
@@ -29,9 +25,8 @@ const isEmbeddedUrl = (url: string): boolean => url.startsWith('embedded:') && u
 function plainUrl(value: unknown): unknown {
   if (typeof value !== 'string') return value;
   if (isEmbeddedUrl(value)) return `embedded:${resolve(value.slice('embedded:'.length))}`;
-  return value.split(',').every((broker) => HOST_PORT.test(broker.trim()))
-    ? `kafka://${value.replaceAll(' ', '')}`
-    : value;
+  const brokers = brokersIn(value) ?? brokersIn(`kafka://${value}`);
+  return brokers === null ? value : `kafka://${brokers.join()}`;
 }
 
 const node = z.strictObject({
@@ -89,7 +84,10 @@ const bus = z.strictObject({
   url: z
     .preprocess(
       plainUrl,
-      z.string().refine((url) => isKafkaUrl(url) || isEmbeddedUrl(url), WHERE_TO),
+      z
+        .string()
+        .refine((url) => !hasKafkaLogin(url), { error: NO_LOGIN, abort: true })
+        .refine((url) => brokersIn(url) !== null || isEmbeddedUrl(url), WHERE_TO),
     )
     .prefault('embedded:.muster/bus.sock')
     .meta({

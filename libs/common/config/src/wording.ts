@@ -1,5 +1,6 @@
 /** Says in plain words what is wrong with a value. */
 import type { z } from 'zod';
+import { withVisibleCharacters } from './invisible.js';
 import { withoutSecrets } from './without-secrets.js';
 
 type Issue = z.core.$ZodIssue;
@@ -14,7 +15,7 @@ const masking = (name: string, value: unknown): unknown =>
 export function shown(value: unknown): string {
   // JSON cannot represent NaN or infinities.
   const covered = typeof value === 'number' ? String(value) : (JSON.stringify(value, masking) ?? String(value));
-  return covered.length > VALUE_LENGTH_MAX ? `${covered.slice(0, VALUE_LENGTH_MAX)}…` : covered;
+  return withVisibleCharacters(covered.length > VALUE_LENGTH_MAX ? `${covered.slice(0, VALUE_LENGTH_MAX)}…` : covered);
 }
 
 /** One sentence for all that is wrong with one value. */

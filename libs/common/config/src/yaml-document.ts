@@ -5,6 +5,7 @@
 import { createRequire } from 'node:module';
 import { withLineFeeds } from '@muster/base';
 import type { Document, ErrorCode, LineCounter } from 'yaml';
+import { firstInvisible, withPlainSpaces } from './invisible.js';
 
 export type ReadYaml =
   | { readonly kind: 'read'; readonly value: unknown; readonly document: Document; readonly lines: LineCounter }
@@ -42,7 +43,7 @@ export function readYaml(text: string, { isKnown = () => true, ...options }: Opt
   const yaml = yamlLibrary();
   const lines = new yaml.LineCounter();
   // The parser takes no CR for a line break, so a comment in the first line would swallow the whole text.
-  const document = yaml.parseDocument(withLineFeeds(text), {
+  const document = yaml.parseDocument(withPlainSpaces(withLineFeeds(text)), {
     ...options,
     lineCounter: lines,
     logLevel: 'error',
@@ -61,7 +62,10 @@ export function readYaml(text: string, { isKnown = () => true, ...options }: Opt
 const syntaxFaults = ({ errors }: Document): Fault[] =>
   errors.map(({ pos, code }) => [pos[0], RULES[code] ?? `this is not valid YAML: ${QUOTE_IT}`]);
 
-/** Unquoted values that YAML takes for an alias, a tag or an anchor. The last two would silently be empty. */
+/**
+ * Unquoted values that YAML takes for an alias, a tag or an anchor. The last two would silently be empty. Also names
+ * that look right and are not.
+ */
 function swallowedValues(document: Document): Fault[] {
   const yaml = yamlLibrary();
   const faults: Fault[] = [];
@@ -72,6 +76,11 @@ function swallowedValues(document: Document): Fault[] {
     `a value that begins with ${sign} is read as ${taken}: ${QUOTE_IT}`,
   ];
   yaml.visit(document, {
+    Pair(_, { key }) {
+      if (!yaml.isScalar(key) || key.type !== 'PLAIN') return;
+      const invisible = firstInvisible(key.source ?? '');
+      if (invisible !== null) faults.push([key.range?.[0] ?? 0, `a name contains ${invisible}: type the name again`]);
+    },
     Alias(_, { source, range }) {
       if (!anchors.has(source)) faults.push(fault(range?.[0], '*', 'an alias, and no anchor above has its name'));
       unusedEmpty.delete(source);

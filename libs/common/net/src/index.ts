@@ -17,7 +17,7 @@ export {
 export { asLookupOption, memberLookup, memberResolver } from './names/member-lookups.js';
 export { isOwn, markOwn, publishedCall, SERVICE_CALLS, type ServiceCall } from './own-calls.js';
 export { readPem, secureContextOf } from './pem.js';
-export { type EgressProxy, ProxyError, proxyOf } from './proxy-of.js';
+export { type EgressProxy, ProxyError, proxyFaults, proxyOf } from './proxy-of.js';
 export { bearer, Connections, requestOf, secureHttp } from './request-of.js';
 export { noWeakerThan, type SendOptions, sendRequest, withHttps } from './send-request.js';
 export { pinOfAuthority, signedCertificateOf, whyUnproven } from './server-proof.js';

@@ -1,4 +1,4 @@
-import { proxyOf } from './proxy-of.js';
+import { proxyFaults, proxyOf } from './proxy-of.js';
 
 const BOTH = { HTTP_PROXY: 'http://plain:3128', HTTPS_PROXY: 'http://secure:3128' };
 
@@ -54,5 +54,6 @@ test.each(['socks5://me:T0PSECRET@proxy:1', 'http://me:T0PSECRET/x@proxy:1', 'ht
     const read = (): unknown => proxyOf(new URL('https://a.example'), { HTTPS_PROXY });
     expect(read).toThrow('HTTPS_PROXY');
     expect(read).not.toThrow('T0PSECRET');
+    expect(proxyFaults({ ...BOTH, HTTPS_PROXY })).toEqual([expect.stringMatching(/^HTTPS_PROXY /)]);
   },
 );

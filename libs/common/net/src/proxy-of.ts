@@ -33,6 +33,19 @@ export function proxyOf(target: URL, env: Environment = process.env): EgressProx
   return exceptions.split(/[\s,]+/).some((entry) => covers(entry, host, port)) ? null : parsed(variable, value);
 }
 
+/** What is wrong with the variables that name proxies, so that a service can say it before its first request. */
+export function proxyFaults(env: Environment = process.env): string[] {
+  return ['https_proxy', 'http_proxy'].flatMap((name) => {
+    const [variable, value] = read(env, name);
+    try {
+      if (value !== '') parsed(variable, value);
+      return [];
+    } catch (error) {
+      return [(error as ProxyError).message];
+    }
+  });
+}
+
 /** Lower case wins, as in curl. Docker's `--env-file` leaves quotes around a value. */
 function read(env: Environment, lowerCase: string): [variable: string, value: string] {
   const variable = env[lowerCase]?.trim() ? lowerCase : lowerCase.toUpperCase();

@@ -1,9 +1,20 @@
 /** Adds advice to the error of a server that refuses the consumer. */
 import { reasonOf, sqlState } from '../error-facts.js';
+import type { Encryption } from './server-url.js';
 
 /** Whether the server, or a pooler in front of it, requires or rejects TLS. */
 export const isAboutEncryption = (error: unknown): boolean =>
   /\b(SSL|TLS)\b|no encryption|EPROTO/i.test(reasonOf(error));
+
+/** SQLSTATE 28000. The rules in `pg_hba.conf` may admit the same user with another encryption, whatever the error says. */
+export const isNotAdmitted = (error: unknown): boolean => sqlState(error) === '28000';
+
+/** The error for a server that has refused both encryptions. Either refusal may be the one that names the cause. */
+export function bothRefusals(first: unknown, second: unknown, encryption: Encryption): unknown {
+  if (!isNotAdmitted(first) || !isNotAdmitted(second) || reasonOf(first) === reasonOf(second)) return advised(second);
+  const text = `${reasonOf(first)}; ${encryption === 'off' ? 'without' : 'with'} TLS: ${reasonOf(second)}`;
+  return Object.assign(new Error(text, { cause: second }), { code: sqlState(second) });
+}
 
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [

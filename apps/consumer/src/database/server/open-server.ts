@@ -4,7 +4,8 @@ import { migrate, SHARED_OPTIONS } from '../data-source.js';
 import { reasonOf } from '../error-facts.js';
 import { MAY_WRITE, OpenDatabase } from '../open-database.js';
 import { refuseOtherEncoding, REQUIRED_SETTINGS, setAll } from '../session.js';
-import { advised, isAboutEncryption } from './advice.js';
+import { advised, bothRefusals, isAboutEncryption, isNotAdmitted } from './advice.js';
+import { BoundClient } from './bound-client.js';
 import { type Encryption, parseServerUrl, type ServerUrl, type SessionSettings, toOptions } from './server-url.js';
 import { sslOption } from './tls-options.js';
 
@@ -41,17 +42,15 @@ export async function openServer(settings: ServerSettings): Promise<OpenDatabase
 }
 
 async function openHost(url: string, address: ServerUrl, settings: ServerSettings): Promise<OpenDatabase> {
-  const last = address.encryptions.length - 1;
-  for (const encryption of address.encryptions.slice(0, last)) {
-    try {
-      return await openWith(url, address, encryption, settings);
-    } catch (error) {
-      if (!isAboutEncryption(error)) throw advised(error);
-    }
+  const [first = 'off', second] = address.encryptions;
+  try {
+    return await openWith(url, address, first, settings);
+  } catch (error) {
+    if (second === undefined || !(isAboutEncryption(error) || isNotAdmitted(error))) throw advised(error);
+    return openWith(url, address, second, settings).catch((later: unknown) => {
+      throw bothRefusals(error, later, second);
+    });
   }
-  return openWith(url, address, address.encryptions[last] ?? 'off', settings).catch((error: unknown) => {
-    throw advised(error);
-  });
 }
 
 async function openWith(
@@ -69,14 +68,18 @@ async function openWith(
     ...(schema === null ? {} : { search_path: `"${schema}",public` }),
   };
   const extra = {
+    // As TypeORM's option `url`, it would be parsed once more, and by other rules.
+    connectionString: url,
     max: settings.poolMax,
     connectionTimeoutMillis: CONNECT_MS_MAX,
     keepAlive: true,
     keepAliveInitialDelayMillis: KEEP_ALIVE_MS,
     ssl: sslOption(address, encryption),
     sslnegotiation: address.sslnegotiation,
+    enableChannelBinding: address.channelBinding !== 'disable' && encryption !== 'off',
+    ...(address.channelBinding === 'require' && { Client: BoundClient }),
   };
-  const options = { ...SHARED_OPTIONS, url, ...(schema === null ? {} : { schema }) };
+  const options = { ...SHARED_OPTIONS, ...(schema === null ? {} : { schema }) };
   const dataSource = await connected(address.startOptions, session, (startOptions) =>
     new DataSource({ ...options, extra: { ...extra, options: startOptions } }).initialize(),
   );

@@ -1,11 +1,12 @@
 /**
- * Parses `postgres://…` URLs. Follows libpq where the driver differs: several hosts, a schema. Pure.
+ * Parses `postgres://…` URLs. Follows libpq where the driver differs: several hosts, a schema. No I/O.
  *
  * The exceptions are `sslmode=require` and `verify-ca`, for which the driver verifies the host name and libpq does not.
  * Users may rely on that check, so libpq's rules apply only with `uselibpqcompat=true`, as in the driver.
  *
  * https://www.postgresql.org/docs/current/libpq-connect.html#LIBPQ-CONNSTRING and …/libpq-ssl.html
  */
+import pg from 'pg';
 
 /** How the server is verified: not at all, by its certificate, or by certificate and host name. */
 export type Proof = 'none' | 'certificate' | 'name';
@@ -22,6 +23,8 @@ export interface ServerUrl {
   readonly files: { readonly sslrootcert?: string; readonly sslcert?: string; readonly sslkey?: string };
   readonly sslpassword?: string;
   readonly sslnegotiation?: string;
+  /** Whether the log-in is bound to the TLS connection, so that nobody in between can pass it on. */
+  readonly channelBinding: (typeof CHANNEL_BINDINGS)[number];
   /** Schema of the tables; null uses the server's default. */
   readonly schema: string | null;
   /** Settings of the server, from `options=-c name=value` and from parameters of their names. */
@@ -37,9 +40,11 @@ class UrlInvalid extends Error {}
 
 const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
 
+const CHANNEL_BINDINGS = ['disable', 'prefer', 'require'] as const;
+
 const URL_PARTS = /^(postgres(?:ql)?:\/\/)((?:[^/?#]*@)?)([^/?#@]*)([^?#]*)\??([^#]*)/;
 /** Parameters handled here. They are hidden from the driver, which would interpret them differently. */
-const OURS = /^(ssl.*|uselibpqcompat|target_session_attrs|schema|options|.*_timeout)$/;
+const OURS = /^(ssl.*|channel_binding|uselibpqcompat|target_session_attrs|schema|options|.*_timeout)$/;
 const TIMEOUTS = ['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout'] as const;
 const SCHEMA = /^[A-Za-z_][A-Za-z0-9_]{0,62}$/;
 
@@ -54,9 +59,16 @@ export function parseServerUrl(text: string, defaultMode = ''): ServerUrl {
   if (schema !== null && !SCHEMA.test(schema))
     throw new UrlInvalid(`schema=${schema}, which has to be a name of letters, digits and _`);
   const { settings, rest: startOptions } = parseOptions(params.get('options') ?? '');
+  const channelBinding = CHANNEL_BINDINGS.find((value) => value === (params.get('channel_binding') || 'disable'));
+  if (channelBinding === undefined)
+    throw new UrlInvalid(`a channel_binding that is none of ${CHANNEL_BINDINGS.join(', ')}`);
+  const allowed: readonly Encryption[] = isSocket(hostList, params) ? ['off'] : encryptionsFor(params, defaultMode);
+  const encryptions = allowed.filter((encryption) => channelBinding !== 'require' || encryption !== 'off');
+  if (encryptions.length === 0) throw new UrlInvalid('channel_binding=require, which needs a connection with TLS');
   return {
+    channelBinding,
     hosts: hostList.split(',').map((name) => ({ name, url: `${protocol}${login}${name}${tail}` })),
-    encryptions: isSocket(hostList, params) ? ['off'] : encryptionsFor(params, defaultMode),
+    encryptions,
     files: pick(params, ['sslrootcert', 'sslcert', 'sslkey']),
     ...pick(params, ['sslpassword', 'sslnegotiation']),
     schema,
@@ -69,10 +81,11 @@ export function parseServerUrl(text: string, defaultMode = ''): ServerUrl {
 export function problemOf(url: string): string | null {
   if (!url.startsWith('postgres')) return null;
   try {
-    parseServerUrl(url);
+    // The driver parses the rest of each host's URL when a client is made, and connects only when it is told to.
+    for (const host of parseServerUrl(url).hosts) void new pg.Client({ connectionString: host.url });
     return null;
   } catch (error) {
-    return error instanceof UrlInvalid ? `has ${error.message}` : 'has characters that a URL cannot have';
+    return error instanceof UrlInvalid ? `has ${error.message}` : 'has a host, port or parameter that is not valid';
   }
 }
 

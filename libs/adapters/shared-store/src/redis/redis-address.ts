@@ -69,6 +69,17 @@ export function redisAddress(text: string): RedisAddress {
   };
 }
 
+/** Why the URL cannot be used, in words that quote no password; null if it can. */
+export function problemOfRedisUrl(text: string): string | null {
+  if (!URL.canParse(text)) return 'must have one valid host and port: further nodes go into ?nodes=host:port,host:port';
+  try {
+    redisAddress(text);
+    return null;
+  } catch {
+    return 'must have host:port in nodes and sentinels, several with commas between';
+  }
+}
+
 function withoutSentinels(text: string, url: URL): RedisAddress {
   const { hostname, port, protocol, searchParams } = url;
   // Node sends no server name (SNI) by itself, and an IP address is not allowed as one (RFC 6066, section 3).
