@@ -4,7 +4,7 @@ import type { Setting } from './starting-config.js';
 export const SETTINGS: readonly Setting[] = [
   {"key":"access.rolesFile","env":"MUSTER_ACCESS_ROLES_FILE","defaultText":"none","doc":"File of accepted tokens, with a role and a token per line; reloaded when it changes. With it, everything but health and signing in needs a token. Without it, a service serves only its own machine. See [security](../operating/security.md)."},
   {"key":"access.open","env":"MUSTER_ACCESS_OPEN","defaultText":"none","doc":"True serves other machines without tokens; `access.rolesFile` overrules it. False confirms that a data folder which ran open is to be closed."},
-  {"key":"access.openNetworks","env":"MUSTER_ACCESS_OPEN_NETWORKS","defaultValue":[],"doc":"Networks that a service without tokens serves like its own machine, such as that of the containers on it. `access.rolesFile` overrules it.","range":"at most 16"},
+  {"key":"access.openNetworks","env":"MUSTER_ACCESS_OPEN_NETWORKS","defaultText":"none","doc":"Networks that a service without tokens serves like its own machine, such as that of the containers on it. `access.rolesFile` overrules it.","range":"at most 16"},
   {"key":"access.openReads","env":"MUSTER_ACCESS_OPEN_READS","defaultValue":false,"doc":"Lets anybody read members, problems, history and log records. Set it at every service."},
   {"key":"access.openPosts","env":"MUSTER_ACCESS_OPEN_POSTS","defaultValue":false,"doc":"Lets anybody post log records. Set it at gateways and producers."},
   {"key":"access.openMetrics","env":"MUSTER_ACCESS_OPEN_METRICS","defaultValue":false,"doc":"Lets anybody read `/metrics`, which names services, routes, queues and hosts. Set it at every service."},

@@ -15,7 +15,7 @@ export const access = z.strictObject({
   openNetworks: z
     .array(z.union([z.cidrv4(), z.cidrv6()], 'must be a network, such as 172.18.0.0/16'))
     .max(16)
-    .default([])
+    .optional()
     .meta({
       doc: 'Networks that a service without tokens serves like its own machine, such as that of the containers on it. `access.rolesFile` overrules it.',
       range: 'at most 16',

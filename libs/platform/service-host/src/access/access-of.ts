@@ -6,7 +6,8 @@ import type { Exceptions } from './route-rule.js';
 import { readTokens, type Token } from './tokens.js';
 
 export interface AccessConfig {
-  readonly access: AccessModeSettings['access'] & Exceptions & { readonly openNetworks?: readonly string[] };
+  readonly access: AccessModeSettings['access'] &
+    Exceptions & { readonly openNetworks?: readonly string[] | undefined };
   readonly cluster: { readonly secret?: string | undefined; readonly secretFile?: string | undefined };
 }
 
