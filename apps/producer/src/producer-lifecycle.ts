@@ -38,7 +38,7 @@ export class ProducerLifecycle implements OnApplicationBootstrap, OnModuleDestro
     const { host, agent } = this;
     const state = () => this.busState();
     host.health.register('bus', state);
-    agent.registerCheck('bus', state);
+    agent.registerCheck('bus', state, { verbatim: true });
     void this.begin();
   }
 

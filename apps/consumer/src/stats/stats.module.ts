@@ -55,11 +55,11 @@ export class StatsModule implements OnModuleInit {
     const { health, agent, state, gate } = this;
     health.register('database', () => state.databaseCheck());
     health.register('bus', () => state.busCheck());
-    agent.registerCheck('database', () => state.memberDatabaseCheck());
+    agent.registerCheck('database', () => state.memberDatabaseCheck(), { verbatim: true });
     const groupCheck = (): Check => ({ ok: gate.conflict === null, detail: gate.conflict ?? '' });
     health.register('group-database', groupCheck);
     // Critical, so that gateways send no queries to a database that lacks the records.
-    agent.registerCheck('group-database', groupCheck, { critical: true });
-    agent.registerCheck('lag', () => state.lagCheck());
+    agent.registerCheck('group-database', groupCheck, { critical: true, verbatim: true });
+    agent.registerCheck('lag', () => state.lagCheck(), { verbatim: true });
   }
 }

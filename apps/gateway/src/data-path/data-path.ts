@@ -53,7 +53,7 @@ export class DataPath implements OnModuleInit, BeforeApplicationShutdown, OnAppl
         reachability.update(members);
       }),
     );
-    agent.registerCheck('view', () => view.readiness());
+    agent.registerCheck('view', () => view.readiness(), { verbatim: true });
     agent.reportUnreached(() => reachability.unreached());
     agent.reportCalls(() => [...proxy.unserved.reports(performance.now()), ...threads.unserved()]);
     agent.reportRefusals({

@@ -85,7 +85,12 @@ export class ProgramMember {
         if (checks.every(({ name }) => (refusals.get(name) ?? 0) >= REFUSALS_MIN)) this.refused(agent, outcome);
         return { ok: isGood(outcome), detail: outcome.detail };
       };
-      agent.registerCheck(check.name, run, { critical: true, intervalMs, timeLimitMs: check.timeoutMs + MARGIN_MS });
+      agent.registerCheck(check.name, run, {
+        critical: true,
+        verbatim: true,
+        intervalMs,
+        timeLimitMs: check.timeoutMs + MARGIN_MS,
+      });
     }
     this.say(`${agent.nodeId} joins the service ${this.plan.agent.service}${address === null ? '' : ` at ${address}`}`);
     await agent.start();

@@ -38,6 +38,15 @@ export const gatherCallEvidence = (error: unknown): Evidence => ({
   isOfServer: true,
 });
 
+/**
+ * Gathers evidence for the detail of a health check, which has no stack. The application's files are searched only for a
+ * failing check, because a passing one may return another text every second.
+ */
+export const gatherCheckEvidence = (check: () => unknown, ok: boolean): Evidence => ({
+  ...(ok ? NO_EVIDENCE : gatherEvidence(undefined)),
+  statements: [Function.prototype.toString.call(check).slice(0, CLASS_LENGTH_MAX)],
+});
+
 function gather(error: unknown): Evidence {
   const errors = [error];
   while (errors.length < CAUSES_MAX && fieldsOf(errors.at(-1)).cause) errors.push(fieldsOf(errors.at(-1)).cause);

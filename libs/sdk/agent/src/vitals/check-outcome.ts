@@ -1,7 +1,7 @@
 /** Reads whatever a check returns or throws, the results of `@nestjs/terminus` included. */
-import { inspect } from 'node:util';
-import { errorClassOf, harmlessCode } from '@muster/base';
-import { quoteMessage } from '../redaction/error-texts.js';
+import { inspect, types } from 'node:util';
+import { errorClassOf, harmlessCode, redactByShape } from '@muster/base';
+import { quoteDetail, quoteMessage } from '../redaction/error-texts.js';
 
 export interface Outcome {
   readonly ok: boolean;
@@ -14,13 +14,36 @@ type Fields = Readonly<Partial<Record<string, unknown>>>;
 const DETAIL_LENGTH_MAX = 256;
 const INDICATOR_STATES: ReadonlySet<unknown> = new Set(['up', 'degraded', 'down']);
 
+/** Turns the detail that a check has returned into the text that may leave the process, if there is one. */
+export type DetailReader = (detail: unknown, ok: boolean) => string | undefined;
+
+export const readVerbatim: DetailReader = (detail) => textOf(detail);
+
+/**
+ * Returns a reader that treats a detail as the message of an error, because it often is one. The reader remembers its
+ * latest result, because a check runs every second.
+ */
+export function redactingReader(check: () => unknown, hasMessages: boolean): DetailReader {
+  let latest: { readonly text: string; readonly ok: boolean; readonly quoted: string } | undefined;
+  return (detail, ok) => {
+    if (types.isNativeError(detail)) return describeError(detail, hasMessages);
+    if (!hasMessages) return undefined;
+    const text = textOf(detail);
+    if (latest?.text !== text || latest.ok !== ok) latest = { text, ok, quoted: quoteDetail(text, check, ok) };
+    return latest.quoted;
+  };
+}
+
 /**
  * Turns whatever a check returns into a valid outcome, because coordinators reject a heartbeat with an invalid result.
  */
-export function outcomeOf(value: unknown, hasMessages = true): Outcome {
+export function outcomeOf(value: unknown, readDetail: DetailReader, hasMessages = true): Outcome {
   if (typeof value === 'boolean') return { ok: value };
   const { ok, detail, details } = Object(value) as Fields;
-  if (typeof ok === 'boolean') return detail === undefined || detail === null ? { ok } : described(ok, detail);
+  if (typeof ok === 'boolean') {
+    const text = detail === undefined || detail === null ? undefined : readDetail(detail, ok);
+    return text === undefined ? { ok } : described(ok, text);
+  }
   return (
     ofIndicators(value, hasMessages) ??
     ofIndicators(details, hasMessages) ??
@@ -33,11 +56,14 @@ export function outcomeOf(value: unknown, hasMessages = true): Outcome {
 
 /** Turns a thrown error into an outcome. Terminus puts its result in `causes` (older indicators) or in `response`. */
 export function outcomeOfError(error: unknown, hasMessages = true): Outcome {
-  const { causes, response, code } = Object(error) as Fields;
+  const { causes, response } = Object(error) as Fields;
   const found = ofIndicators(causes, hasMessages) ?? ofIndicators((Object(response) as Fields)['details'], hasMessages);
   if (found?.ok === false) return found;
-  return described(false, hasMessages ? quoteMessage(error) : (harmlessCode(code) ?? errorClassOf(error)));
+  return described(false, describeError(error, hasMessages));
 }
+
+const describeError = (error: unknown, hasMessages: boolean): string =>
+  hasMessages ? quoteMessage(error) : (harmlessCode((Object(error) as Fields)['code']) ?? errorClassOf(error));
 
 /** Reads Terminus results such as `{ database: { status: 'down', message } }`. Returns null for any other value. */
 function ofIndicators(value: unknown, hasMessages: boolean): Outcome | null {
@@ -46,7 +72,8 @@ function ofIndicators(value: unknown, hasMessages: boolean): Outcome | null {
   if (all.length === 0 || !all.every(({ state }) => INDICATOR_STATES.has(state['status']))) return null;
   const down = all.filter(({ state }) => state['status'] === 'down');
   if (down.length === 0) return { ok: true };
-  const sentences = down.map(({ name, state }) => {
+  const sentences = down.map(({ name: key, state }) => {
+    const name = redactByShape(key);
     const error = hasMessages && (state['message'] || state['error']);
     const reason = error ? quoteMessage(error) : harmlessCode(state['code']);
     return reason ? `${name} is down: ${reason}` : `${name} is down`;
@@ -55,7 +82,7 @@ function ofIndicators(value: unknown, hasMessages: boolean): Outcome | null {
 }
 
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : inspect(value));
-const described = (ok: boolean, detail: unknown): Outcome => ({
+const described = (ok: boolean, detail: string): Outcome => ({
   ok,
-  detail: textOf(detail).slice(0, DETAIL_LENGTH_MAX),
+  detail: detail.slice(0, DETAIL_LENGTH_MAX),
 });

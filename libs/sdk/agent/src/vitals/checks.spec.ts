@@ -20,14 +20,14 @@ test('a check may return a boolean, return an outcome, or throw', async () => {
   ]);
 });
 
-test('with error messages off, a check reports only the code or class of its error, but keeps a detail that it returns', async () => {
+test('with error messages off, a check reports only the code or class of its error, and no detail that it returns', async () => {
   const checks = new Checks(false);
   checks.register('thrown', () => Promise.reject(new RangeError('Ada')), 1000);
   checks.register('coded', () => Promise.reject(Object.assign(new Error('Ada'), { code: 'EPIPE' })), 1000);
   checks.register('indicator', () => ({ db: { status: 'down', message: 'Ada' } }), 1000);
   checks.register('explained', () => ({ ok: false, detail: 'disk full' }), 1000);
   const details = (await resultsOf(checks, 4)).map(({ detail }) => detail);
-  expect(details).toEqual(['RangeError', 'EPIPE', 'db is down', 'disk full']);
+  expect(details).toEqual(['RangeError', 'EPIPE', 'db is down', undefined]);
 });
 
 test('what a check throws, and the message of an indicator, are redacted', async () => {
@@ -37,6 +37,26 @@ test('what a check throws, and the message of an indicator, are redacted', async
   checks.register('coded', () => ({ mail: { status: 'down', code: 'ada@example.com' } }), 1000);
   const details = (await resultsOf(checks, 3)).map(({ detail }) => detail);
   expect(details).toEqual(['no way to …@db:5432', 'mail is down: refused …@…', 'mail is down']);
+});
+
+test.each([true, false])('a detail that a check returns is redacted like an error, with ok: %s', async (ok) => {
+  const name = String.fromCodePoint(74, 97, 110, 101);
+  const text = `${name} ${name.toLowerCase()}@example.com smtp://mailer:${name}-77@mail:587`;
+  const checks = new Checks();
+  checks.register('text', () => ({ ok, detail: `cannot send the invoice of ${text}` }), 1000);
+  checks.register('error', () => ({ ok, detail: new Error(text) as never }), 1000);
+  checks.register('object', () => ({ ok, detail: { customer: name } as never }), 1000);
+  checks.register('list', () => ({ ok, detail: [name] as never }), 1000);
+  checks.register('key', () => ({ [`${name}@example.com`]: { status: 'down' } }), 1000);
+  const results = await resultsOf(checks, 5);
+  expect(JSON.stringify(results).toLowerCase()).not.toContain(name.toLowerCase());
+  expect(results[0]?.detail).toContain('cannot send the invoice of …');
+});
+
+test('a check that vouches for its detail sends it as it is, even with error messages off', async () => {
+  const checks = new Checks(false);
+  checks.register('own', () => ({ ok: false, detail: 'joining as ada@m-1' }), 1000, { verbatim: true });
+  expect((await resultsOf(checks, 1))[0]?.detail).toBe('joining as ada@m-1');
 });
 
 test('a check that hangs is reported as failed and is not started again while it hangs', async () => {
@@ -71,7 +91,7 @@ test('a check that has recovered is run again and reported as passing', async ()
 
 test("a check's detail is cut to the length that a heartbeat allows", async () => {
   const checks = new Checks();
-  checks.register('talkative', () => ({ ok: true, detail: 'x'.repeat(1000) }), 1000);
+  checks.register('talkative', () => ({ ok: true, detail: 'x'.repeat(1000) }), 1000, { verbatim: true });
   expect((await resultsOf(checks, 1))[0]?.detail).toHaveLength(256);
 });
 
@@ -111,7 +131,7 @@ test('any return value of a check becomes a result that a coordinator accepts', 
       ok: false,
       detail: 'the check returned a value of type string: it must return true, false or { ok, detail }',
     },
-    { name: 'number', ok: true, detail: '42' },
+    { name: 'number', ok: true, detail: '…' },
     { name: 'noDetail', ok: true },
     {
       name: 'okWord',

@@ -13,7 +13,14 @@ import { findFailedTarget } from '../observe/count-work.js';
 import { thrownFailure } from '../observe/tasks.js';
 import { Work } from '../observe/work.js';
 import { CheckDamping } from './check-damping.js';
-import { type Outcome, outcomeOf, outcomeOfError } from './check-outcome.js';
+import {
+  type DetailReader,
+  type Outcome,
+  outcomeOf,
+  outcomeOfError,
+  readVerbatim,
+  redactingReader,
+} from './check-outcome.js';
 
 /** An indicator of `@nestjs/terminus` returns a result of this form. */
 export interface IndicatorResult {
@@ -33,6 +40,11 @@ export interface CheckOptions {
   readonly intervalMs?: number | undefined;
   /** A run that takes longer than this counts as failed. The default is the check's interval. */
   readonly timeLimitMs?: number | undefined;
+  /**
+   * Sends the `detail` that the check returns as it is, even with `errorMessages: false`. Set it only if that text never
+   * holds users' data. By default the detail is redacted like the message of an error.
+   */
+  readonly verbatim?: boolean | undefined;
 }
 
 /** The heartbeat format limits the number of checks and the length of their names. */
@@ -55,6 +67,7 @@ interface Check {
   readonly name: string;
   readonly timeLimitMs: number;
   readonly run: AnyCheck;
+  readonly readDetail: DetailReader;
   /** The interval is null for a check that runs at each heartbeat. */
   readonly intervalMs: number | null;
   /** Only a critical check is damped, so this is null for other checks. */
@@ -100,6 +113,7 @@ export class Checks {
       name,
       timeLimitMs,
       run,
+      readDetail: options.verbatim === true ? readVerbatim : redactingReader(run, this.hasMessages),
       intervalMs,
       damping,
       timer: null,
@@ -170,7 +184,7 @@ export class Checks {
     const limit = setTimeout(timeOut, Math.min(check.timeLimitMs, TIMER_MS_MAX)).unref();
     let outcome: Outcome;
     try {
-      outcome = outcomeOf(await within(running, () => check.run()), this.hasMessages);
+      outcome = outcomeOf(await within(running, () => check.run()), check.readDetail, this.hasMessages);
       if (!outcome.ok) link({ class: 'other', code: 'check' });
     } catch (error) {
       outcome = outcomeOfError(error, this.hasMessages);

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { Totals } from '@muster/counting';
 import { until } from '@muster/testing';
 import { CheckDamping } from './check-damping.js';
-import { outcomeOf, outcomeOfError } from './check-outcome.js';
+import { outcomeOf, outcomeOfError, readVerbatim } from './check-outcome.js';
 import { Checks } from './checks.js';
 import { Requests } from '../requests/requests.js';
 
@@ -31,7 +31,7 @@ test('one quick failure of a critical check is not reported, and a flapping chec
 test("a failed Terminus result is reported with the indicator's name and message", () => {
   const down = { cache: { status: 'up' }, database: { status: 'down', message: 'refused' } };
   const expected = { ok: false, detail: 'database is down: refused' };
-  expect(outcomeOf(down)).toEqual(expected);
+  expect(outcomeOf(down, readVerbatim)).toEqual(expected);
   expect(outcomeOfError({ causes: down })).toEqual(expected);
   expect(outcomeOfError({ response: { details: down } })).toEqual(expected);
 });
