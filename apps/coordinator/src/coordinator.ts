@@ -25,7 +25,7 @@ import {
 } from '@muster/membership';
 import type { KafkaOwnership } from '@muster/messaging';
 import type { ClientTls } from '@muster/net';
-import { probe, Reach, runCheck } from '@muster/prober';
+import { checkEntry, probe, Reach, runCheck } from '@muster/prober';
 import { RaftGroup, SYSTEM_PLATFORM } from '@muster/raft-node';
 import { RaftLog } from '@muster/replicated-log';
 import { type RestartWatch, restartWatchOf } from './problems/restart-watch.js';
@@ -171,6 +171,7 @@ export class Coordinator {
       timers,
       probe: runProbe,
       ask,
+      checkEntry: (url) => checkEntry(url, { nodeId, incarnation: this.agent.incarnation }, reach),
       metrics: metrics.detection,
       logger,
       isBusUp: () => bus.status().state === 'up',

@@ -12,6 +12,7 @@ import { MembershipModule } from './membership/membership.module.js';
 import { ActionsModule } from './actions/actions.module.js';
 import { PageModule } from './page/page.module.js';
 import { RegistrationModule } from './registration/registration.module.js';
+import { RelayModule } from './relay/relay.module.js';
 import { SignInModule } from './sign-in/sign-in.module.js';
 import { StatusModule } from './status/status.module.js';
 import { TopologyModule } from './topology/topology.module.js';
@@ -40,6 +41,6 @@ export class GatewayModule {
       inject: [MEMBERSHIP_SOURCE],
       useFactory: (source: MembershipSource) => source.agent,
     });
-    return { module: GatewayModule, imports: [agent, ...(backendPlace(config) === null ? [] : [BeatsModule])] };
+    return { module: GatewayModule, imports: [agent, backendPlace(config) === null ? RelayModule : BeatsModule] };
   }
 }

@@ -376,6 +376,8 @@ test('the API document has the data path beside the paths of the gateway itself,
     ...['services', 'services/{name}', 'members/{name}', 'at'].map((rest) => `/cluster/history/${rest}`),
     ...OPERATOR_ACTIONS.map((order) => `/cluster/members/{nodeId}/${order}`),
     ...Object.keys(REGISTRATION_BODIES).map((kind) => `/cluster/registrations/${kind}`),
+    '/cluster/via/{coordinatorId}/health/live',
+    '/cluster/via/{coordinatorId}/{path}',
   ];
   expect(new Set(Object.keys(paths).filter((path) => path.startsWith('/cluster/')))).toEqual(new Set(questions));
   expect(Object.keys(paths)).toEqual(expect.arrayContaining(['/api/logs', '/api/logs/{path}', '/health/ready']));

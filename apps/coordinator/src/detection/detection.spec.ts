@@ -56,6 +56,7 @@ function world() {
     next: () => null,
     vitals: () => null,
     doubtReason: () => '',
+    entryPointOutages: () => [],
     backlog: () => null,
     sharedIds: () => ({}),
     incarnation: () => null,

@@ -7,6 +7,7 @@ import type { CheckReading, KnownNode } from '@muster/checks';
 import type { Beat, ExitReport, Logger, ProbeTarget, Why } from '@muster/contracts';
 import {
   type Backlog,
+  type EntryPointOutage,
   type Lane,
   type NewestBeat,
   type Next,
@@ -44,6 +45,7 @@ export interface DetectionOptions {
     | 'why'
     | 'doubtReason'
     | 'backlog'
+    | 'entryPointOutages'
     | 'sharedIds'
     | 'incarnation'
     | 'latest'
@@ -58,6 +60,8 @@ export interface DetectionOptions {
   readonly probe: (target: ProbeTarget, timeLimitMs: number) => Promise<ProbeFinding>;
   /** Asks a witness to probe; null if it has no result. */
   readonly ask: (by: string, target: ProbeTarget, timeLimitMs: number) => Promise<HelperAnswer | null>;
+  /** Whether this coordinator reaches itself through that URL. Default: it does not try. */
+  readonly checkEntry?: (url: string) => Promise<boolean>;
   readonly metrics: Pick<DetectionMetrics, 'noted'>;
   readonly logger: Logger;
   /** Whether the bus is there, as far as its client knows. */
@@ -92,6 +96,7 @@ export class Detection {
       now: () => this.now(),
       arm: (atMs) => this.arm(atMs),
       probe: (task, answer) => void this.probe(task).then(answer),
+      checkEntry: (url, answer) => void this.checkEntry(url).then(answer),
       propose: (submission, settle) => {
         const proposal = this.propose(submission).then(settle);
         this.proposals.add(proposal);
@@ -196,6 +201,14 @@ export class Detection {
 
   backlog(): Backlog | null {
     return this.options.observer.backlog(this.options.timers.nowMs());
+  }
+
+  async checkEntry(url: string): Promise<boolean> {
+    return (await this.options.checkEntry?.(url)) ?? false;
+  }
+
+  entryPointOutages(): EntryPointOutage[] {
+    return this.options.observer.entryPointOutages(this.options.timers.nowMs());
   }
 
   sharedIds(): Record<string, string> {

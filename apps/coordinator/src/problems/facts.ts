@@ -17,7 +17,7 @@ export interface Sources {
   readonly groups: Pick<GroupWatch, 'kafkas' | 'view'>;
   readonly leases: Pick<Leases, 'jobs'>;
   readonly bus: Pick<MessageBus, 'status' | 'kind'>;
-  readonly detection: Pick<Detection, 'backlog' | 'sharedIds'>;
+  readonly detection: Pick<Detection, 'backlog' | 'entryPointOutages' | 'sharedIds'>;
   readonly restarts: Pick<RestartWatch, 'restart'>;
   readonly settings: ProblemSettings;
 }
@@ -42,6 +42,7 @@ export function factsOf(
     ),
     bus: state === 'up' ? null : { detail, sinceUnixMs: awaySinceUnixMs, wasUp, isKafka: bus.kind === 'kafka' },
     backlog: detection.backlog(),
+    entryPointOutages: detection.entryPointOutages(),
     sharedIds: detection.sharedIds(),
     restart: restarts.restart,
     minMembers: { coordinator: raft.status().peers.filter(({ voter }) => voter).length, ...settings.minMembers },

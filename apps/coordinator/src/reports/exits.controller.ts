@@ -10,11 +10,13 @@ import { Cluster } from '../agreement/cluster.js';
 import { Detection } from '../detection/detection.js';
 import { Leases } from '../leases/leases.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
+import { RunIntake } from './run-intake.js';
 
 @Controller('cluster')
 export class ExitsController {
   constructor(
     private readonly inputs: ProblemInputs,
+    private readonly runs: RunIntake,
     private readonly detection: Detection,
     private readonly leases: Leases,
     private readonly cluster: Cluster,
@@ -37,6 +39,7 @@ export class ExitsController {
     const service = member !== undefined && findOwnService(member) === data.service ? member.service : data.service;
     this.inputs.take({ kind: 'exit', ...this.readClocks(), exit: { ...data, service } });
     this.detection.exitReported(data);
+    this.runs.exitReported(data);
     this.leases.keeper.exitReported(data);
   }
 
@@ -51,7 +54,7 @@ export class ExitsController {
     if (error !== undefined)
       throw new AppError('QUERY_INVALID', `the body is no run report: ${describeIssues(error)}`, { statusCode: 400 });
     this.access.check('agent', headers.authorization, [data]);
-    this.inputs.take({ kind: 'run', ...this.readClocks(), run: data });
+    this.runs.take(data);
   }
 
   private readClocks(): Record<'nowMs' | 'nowUnixMs', number> {

@@ -12,6 +12,7 @@ import { LeasesModule } from '../leases/leases.module.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
 import { ReportStore } from './report-store.js';
 import { observeCalls } from './call-metrics.js';
+import { RunIntake } from './run-intake.js';
 import { ExitsController } from './exits.controller.js';
 import { PerformanceViews } from './performance-views.js';
 import { PodWatch } from './pod-watch.js';
@@ -23,7 +24,7 @@ const FORGET_EVERY_MS = 10_000;
 @Module({
   imports: [LeasesModule],
   controllers: [ExitsController],
-  providers: [PerformanceViews, ReportStore, PodWatch, ReportViews],
+  providers: [RunIntake, PerformanceViews, ReportStore, PodWatch, ReportViews],
   exports: [PerformanceViews, ReportViews],
 })
 export class ReportsModule implements OnModuleInit, OnModuleDestroy {

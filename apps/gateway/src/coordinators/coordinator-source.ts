@@ -12,6 +12,7 @@ import { GossipView } from '../view/gossip-view.js';
 import type { MembershipSource } from '../view/membership-source.js';
 import { ViewKeeper } from '../view/view-keeper.js';
 import { CoordinatorReads } from './coordinator-reads.js';
+import { CoordinatorRelay } from './coordinator-relay.js';
 import { OverviewReads } from './overview-reads.js';
 import { StoredEvents } from './stored-events.js';
 import { ViewFleet } from './view-fleet.js';
@@ -63,5 +64,6 @@ export async function coordinatorSource(config: GatewayConfig, host: ServiceHost
     bus,
     gossip,
     stored,
+    relay: new CoordinatorRelay({ coordinators: () => agreed.coordinatorUrls(), tls }),
   };
 }

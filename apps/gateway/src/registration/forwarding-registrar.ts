@@ -14,6 +14,7 @@ import {
 } from '@muster/contracts';
 import { Access, AppError, SERVICE_CONFIG } from '@muster/service-host';
 import { Inject, Injectable } from '@nestjs/common';
+import { requireAgent } from '../access/acts-as-agent.js';
 import { CALLERS, type Callers } from '../access/caller.js';
 import { backendPlace } from '../backend-place.js';
 import type { GatewayConfig } from '../config.js';
@@ -52,19 +53,13 @@ export class ForwardingRegistrar implements Registrar {
     }
   }
 
-  /** Without tokens, only network access protects the coordinators, and many more callers can reach a gateway. */
   private async admit({ raw }: ClusterRequest): Promise<void> {
     if (backendPlace(this.config) !== null)
       throw refusal(
         409,
         'checked members need coordinators, and this cluster has none: use `muster run`, or send heartbeats',
       );
-    if (!this.access.isOpen || (await this.callers.caller(raw))?.roles.includes('agent') === true) return;
-    throw new AppError(
-      'FORBIDDEN',
-      'a gateway that other machines can reach takes registrations only with a token: set access.rolesFile, and send a token with the role agent',
-      { statusCode: 403 },
-    );
+    await requireAgent(raw, { access: this.access, callers: this.callers }, 'registrations');
   }
 
   private async send(

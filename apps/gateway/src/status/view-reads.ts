@@ -12,8 +12,10 @@ import {
   type WatchQuery,
 } from '@muster/cluster-api';
 import { type ClusterStatus, READ_HEADERS } from '@muster/contracts';
-import { AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import { Access, AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Inject, Injectable } from '@nestjs/common';
+import { mayActAsAgent } from '../access/acts-as-agent.js';
+import { CALLERS, type Callers } from '../access/caller.js';
 import { Credentials } from '../sign-in/credentials.js';
 import { CONSISTENT_READS, type ConsistentReads } from '../view/consistent-reads.js';
 import { knownStatus } from '../view/known-status.js';
@@ -32,6 +34,8 @@ export class ViewReads implements ClusterReads {
     @Inject(SERVICE_HOST) private readonly host: Pick<ServiceHost, 'nodeId'>,
     private readonly relay: WatchRelay,
     private readonly credentials: Credentials,
+    @Inject(CALLERS) private readonly callers: Callers,
+    private readonly access: Access,
   ) {
     this.bodies = new MemberBodies(view);
   }
@@ -84,10 +88,13 @@ export class ViewReads implements ClusterReads {
     return this.passOn(request);
   }
 
-  coordinators(request: ClusterRequest): Promise<object> {
+  async coordinators(request: ClusterRequest): Promise<object> {
     const own = this.credentials.toListForAgent(request.raw);
     // The gateway's token goes to no path that a caller has written.
-    return own === undefined ? this.passOn(request) : this.ask(request, '/cluster/coordinators', own);
+    const body = await (own === undefined ? this.passOn(request) : this.ask(request, '/cluster/coordinators', own));
+    const isServed = 'servedBy' in body && body.servedBy !== null;
+    const relays = isServed && (await mayActAsAgent(request.raw, { access: this.access, callers: this.callers }));
+    return relays ? { ...body, relays } : body;
   }
 
   leases(request: ClusterRequest): Promise<object> {

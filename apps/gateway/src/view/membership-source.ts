@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import type { AgentOptions } from '@muster/agent';
 import type { BeatReceiver } from '@muster/cluster-api';
 import type { ClusterStatus, MessageBus } from '@muster/contracts';
+import type { HttpAnswer } from '@muster/net';
 import type { ConsistentReads } from './consistent-reads.js';
 import type { Fleet } from './fleet.js';
 import type { MembershipView } from './membership-view.js';
@@ -19,6 +20,20 @@ export interface StoredReads {
   read(path: string, status: ClusterStatus): Promise<unknown>;
 }
 
+export interface RelayedRequest {
+  readonly method: 'GET' | 'POST';
+  /** Relative to the coordinator's base URL. */
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+  readonly signal: AbortSignal;
+}
+
+export interface Relay {
+  /** Returns the coordinator's answer, whatever its status. Throws an `AppError` if there is none. */
+  pass(coordinatorId: string, request: RelayedRequest): Promise<HttpAnswer>;
+}
+
 export interface MembershipSource {
   readonly view: MembershipView;
   readonly reads: ConsistentReads;
@@ -29,6 +44,7 @@ export interface MembershipSource {
   readonly bus?: MessageBus;
   readonly gossip?: object | null;
   readonly stored?: StoredReads;
+  readonly relay?: Relay;
   /** Without coordinators: agents come to the gateways. */
   readonly lanes?: Lanes;
   readonly beats?: BeatReceiver;

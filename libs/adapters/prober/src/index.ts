@@ -1,4 +1,5 @@
 export { addressProber } from './address-prober.js';
+export { checkEntry } from './check-entry.js';
 export { readProbeAnswer } from './probe-answer.js';
 export { type ProbeFinding } from './probe-finding.js';
 export { probe } from './probe.js';

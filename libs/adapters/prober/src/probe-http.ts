@@ -12,11 +12,13 @@ const ANSWER_BYTES_MAX = 16_384;
 export const probeHttp: ProbeAttempt = (target, signal, lookup) => {
   const url = urlOf(target.httpUrl);
   if (url === null) return Promise.resolve(found('silent'));
-  return twice(() => once(url, { target, signal, lookup }), signal);
+  return twice(() => askLiveness(url, { target, signal, lookup }), signal);
 };
 
 /** Liveness is no secret, and the answer identifies the process. A certificate's validity says nothing about it. */
 export const ANY_CERTIFICATE = { rejectUnauthorized: false };
+
+type Identity = Pick<ProbeTarget, 'nodeId' | 'incarnation'>;
 
 interface Attempt {
   readonly signal: AbortSignal;
@@ -24,9 +26,9 @@ interface Attempt {
 }
 
 /** Null if the connection was accepted and broke before any answer. */
-function once(
+export function askLiveness(
   url: URL,
-  { target, signal, lookup }: Attempt & { readonly target: ProbeTarget },
+  { target, signal, lookup }: Attempt & { readonly target: Identity },
 ): Promise<ProbeFinding | null> {
   return new Promise((resolve) => {
     let isConnected = false;
@@ -65,7 +67,7 @@ export async function bodyOf(response: IncomingMessage): Promise<string> {
 }
 
 /** An answer without a node id proves nothing: another program may have taken the port. */
-function identified(body: string, target: ProbeTarget): ProbeFinding {
+function identified(body: string, target: Identity): ProbeFinding {
   const live = jsonIn(body);
   if (typeof live !== 'object' || live === null || !('nodeId' in live) || typeof live.nodeId !== 'string')
     return found('silent');

@@ -35,5 +35,7 @@ export const coordinatorsViewSchema = z.object({
   coordinators: z.array(coordinatorViewSchema),
   /** True if the only coordinator announces the same host as the answering gateway, and that is not loopback. */
   sharesHost: z.boolean().optional(),
+  /** True if the answering gateway would relay the caller's requests to these coordinators, below `/cluster/via`. */
+  relays: z.boolean().optional(),
 });
 export type CoordinatorsView = z.infer<typeof coordinatorsViewSchema>;

@@ -49,6 +49,17 @@ export {
   probeTargetSchema,
 } from './lane.js';
 export {
+  LANE_REQUEST_BYTES_MAX,
+  type LaneAnswer,
+  laneAnswerSchema,
+  type LaneRequest,
+  laneRequestSchema,
+  VIA_PATH,
+  VIA_TAG,
+  type ViaPath,
+  type ViaTag,
+} from './relay.js';
+export {
   decodeProbeAnswer,
   PROBE_ANSWER_FORMAT,
   PROBE_RESULTS,

@@ -51,6 +51,8 @@ export type Effect =
       readonly timeLimitMs: number;
       readonly requestedAtMs: number;
     }
+  /** Call ourselves through this entry point. The result comes back as `entry-checked`. */
+  | { readonly kind: 'check-entry'; readonly url: string }
   /** Append to the log, as one entry, what `stillHolds(ticket)` returns at that time. The result comes back as `settled`. */
   | { readonly kind: 'propose'; readonly ticket: number; readonly commands: readonly SingleCommand[] }
   | { readonly kind: 'report'; readonly note: Note };

@@ -8,6 +8,7 @@ import type { ProbeResult } from '@muster/contracts';
 import { type Change, isGone, type Member, type Profile } from '@muster/membership';
 import { DuplicateIds } from './duplicate-ids.js';
 import type { Effect } from './effect.js';
+import { doubtAboutEntry } from './entry-points.js';
 import { ForgottenProcesses } from './forgotten-processes.js';
 import { reachAfter, type Survey } from './gossip-evidence.js';
 import type { Lane, Now, ObserverInput } from './input.js';
@@ -150,6 +151,7 @@ export class Facts {
     if (taken === null) return null;
     const delayMs = Math.max(this.nodes.detectors.underwayMs(beat.nodeId), this.reception.selfCheck.lagMs(partition));
     taken.node.clockOffsetMs = now.ms - delayMs - beat.sentMonoMs;
+    if (partition === null) this.reception.entryPoints.heard(taken.node, now.ms);
     this.serving.takeBeat(taken.node, beat, taken.wasSeen, now.ms);
     this.nodes.readHealth(taken.node, beat, now.ms);
     if (nodeId !== beat.nodeId) this.lastReceivedAtMs = now.ms;
@@ -225,6 +227,7 @@ export class Facts {
       );
     if (opinion === 'answered') {
       this.nodes.probeAnswered(nodeId, input.requestedAtMs, mainLagMs);
+      node.hasAnsweredUs ||= isOwn;
       investigation?.signOfLife();
     }
     investigation?.addReport({ by, result: opinion, atMs: nowMs, mainLagMs });
@@ -287,7 +290,7 @@ export class Facts {
   /** Updates the score of a node that answers probes without sending heartbeats, if we would receive them. */
   gradeSilence(nodeId: string, nowMs: number): void {
     const node = this.nodes.get(nodeId);
-    if (node === undefined || node.answeringSinceMs === Infinity) return;
+    if (node === undefined || node.answeringSinceMs === Infinity || doubtAboutEntry(node, this, nowMs) !== '') return;
     if (this.reception.wouldReceive(node, node.answeringSinceMs, nowMs)) this.nodes.gradeRhythm(node, nowMs);
   }
 
@@ -381,17 +384,14 @@ export class Facts {
     return this.plan.probeWaiting(this.witnessProfile, nowMs);
   }
 
-  /** First probes of new members. */
-  firstProbes(nowMs: number): Effect[] {
-    return this.plan.firstProbes((nodeId) => (this.isWatched(nodeId) ? this.nodes.get(nodeId) : undefined), nowMs);
+  /** First probes of new members, and checks of entry points. */
+  routineProbes(nowMs: number): Effect[] {
+    const watched = (nodeId: string) => (this.isWatched(nodeId) ? this.nodes.get(nodeId) : undefined);
+    const late = [...this.investigations.all().keys()].flatMap((nodeId) => watched(nodeId) ?? []);
+    return [...this.plan.firstProbes(watched, nowMs), ...this.reception.entryPoints.dueChecks(late, nowMs)];
   }
 
   // ---- Read-only queries ----
-
-  /** Whether our own heartbeat came through the bus at this very moment. */
-  hasCanaryNow(partition: number | null, nowMs: number): boolean {
-    return partition !== null && this.reception.selfCheck.canaryAgeMs(partition, nowMs) === 0;
-  }
 
   /** When the next review is due; null when time alone changes nothing. */
   nextReviewMs(nowMs: number): number | null {

@@ -1,5 +1,6 @@
 /** Collects what counts for or against one node, and has it judged. Changes nothing. */
 import { findingOfChecks, whyChecksAreVoid } from './checked.js';
+import { doubtAboutEntry } from './entry-points.js';
 import { gossipHoldMs, heldByGossip } from './gossip-evidence.js';
 import type { KnownInvestigation } from './investigation.js';
 import { type Evidence, judge } from './judge.js';
@@ -30,6 +31,8 @@ export function findingOf(
   const investigation = facts.investigations.get(node.nodeId);
   if (investigation === undefined && mainLoopStallMs(node, nowMs) === 0 && observation.stage === 'alive') return WELL;
   const finding = judge(evidenceAbout(node, observation, facts, options.nodeId, nowMs), options.rules, nowMs);
+  const doubt = restsOnEntryPoint(node, observation, finding) ? doubtAboutEntry(node, facts, nowMs) : '';
+  if (doubt !== '') return { kind: 'unsure', withheld: { cause: 'blind', detail: doubt } };
   const reach = investigation?.gossipReach ?? null;
   if (
     finding.kind === 'silent' &&
@@ -40,6 +43,12 @@ export function findingOf(
   return finding.kind === 'well' && investigation !== undefined && observation.isBeatLate
     ? (lossyPath(node, facts, nowMs) ?? finding)
     : finding;
+}
+
+/** Whether a stopped proxy could explain the finding. It cannot if an address that has answered us refuses or stalls. */
+function restsOnEntryPoint({ hasAnsweredUs }: NodeFacts, { isBeatLate }: Observation, { kind }: Finding): boolean {
+  if (kind === 'well' || !isBeatLate) return false;
+  return !hasAnsweredUs || (kind !== 'crashed' && kind !== 'stalled');
 }
 
 /** How long the node's main loop has been stalled, by its own report. Milliseconds; 0 while it runs. */

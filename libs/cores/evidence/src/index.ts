@@ -24,3 +24,4 @@ export { faultOf, isSameFault } from './fault.js';
 export { ResultHistory } from './result-history.js';
 export { OutlierEjection } from './outlier-ejection.js';
 export type { Backlog } from './backlog.js';
+export type { EntryPointOutage } from './entry-points.js';

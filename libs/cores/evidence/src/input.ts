@@ -52,6 +52,8 @@ export type ObserverInput =
   | ({ readonly kind: 'surveyed' } & Survey)
   /** A direct lane to us was opened or closed, for whatever reason. */
   | { readonly kind: 'lane'; readonly nodeId: string; readonly incarnation: number; readonly is: 'open' | 'closed' }
+  /** The result of a `check-entry` effect. */
+  | { readonly kind: 'entry-checked'; readonly url: string; readonly hasPassed: boolean }
   /** The process has sent last words. */
   | { readonly kind: 'exit'; readonly nodeId: string; readonly incarnation: number }
   /** Whether the bus works, as far as its client knows. */

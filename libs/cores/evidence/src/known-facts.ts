@@ -22,6 +22,7 @@ export interface KnownFacts extends Pick<Facts, 'confirmMs' | 'isTrusted' | 'isL
   };
   readonly reception: Pick<Reception, 'wouldReceive' | 'doubtAbout' | 'isLagging'> & {
     readonly selfCheck: Pick<SelfCheck, 'reason' | 'canaryAgeMs'>;
+    readonly entryPoints: Pick<Reception['entryPoints'], 'doubtAbout'>;
   };
   readonly plan: Pick<ProbePlan, 'awaitedUntilMs' | 'isUnderway'>;
   readonly duplicateIds: Pick<DuplicateIds, 'get'>;

@@ -77,6 +77,8 @@ export interface NodeFacts {
   readonly answeringSinceMs: number;
   /** It has answered a probe before, so a refused connection is evidence. */
   readonly isProbeable: boolean;
+  /** It has answered a probe of our own. Otherwise its address may lead elsewhere from here, as behind NAT. */
+  readonly hasAnsweredUs: boolean;
   /** Its sequence number when it was proved to be gone; 0 when it was not. */
   readonly crashedSeq: number;
   /** Null for a member that sends heartbeats. For a checked one, `seq` counts the readings in which it answered. */

@@ -20,6 +20,7 @@ import {
   withOlder,
 } from './beat-history.js';
 import { observationOfChecks, vitalsOf } from './checked.js';
+import { isRelayed } from './entry-points.js';
 import type { Now } from './input.js';
 import { isExcusable } from './last-contact.js';
 import type { NewestBeat } from './newest-beats.js';
@@ -423,6 +424,7 @@ export class NodeTable {
       hadLane: false,
       answeringSinceMs: Infinity,
       isProbeable: false,
+      hasAnsweredUs: false,
       crashedSeq: 0,
       reading: null,
     };
@@ -432,9 +434,13 @@ export class NodeTable {
     return node;
   }
 
-  /** Updates which heartbeats were lost. Before the first one of a process, none can have been. */
-  private noteReceived(node: WritableFacts, { seq, intervalMs }: Beat, together: number, nowMs: number): void {
-    const sent = seq - node.seq;
+  /**
+   * Updates which heartbeats were lost. Before the first one of a process, none can have been. Those that a proxy has lost
+   * do not count, because they say nothing about the member.
+   */
+  private noteReceived(node: WritableFacts, beat: Beat, together: number, nowMs: number): void {
+    const { seq, intervalMs } = beat;
+    const sent = isRelayed(beat) ? 1 : seq - node.seq;
     const isFirst = node.vitals === null;
     if (!isFirst) {
       node.received = withNewer(node.received, sent, together);

@@ -24,6 +24,8 @@ export interface ObserverHost {
   arm(atMs: number | null): void;
   /** `answer` takes null if a witness had no result. */
   probe(task: ProbeTask, answer: (found: ProbeAnswer | null) => void): void;
+  /** A host without it can check no entry point. */
+  checkEntry?(url: string, answer: (hasPassed: boolean) => void): void;
   propose(submission: Submission, settle: (settlement: Settlement) => void): void;
   report?(note: Note): void;
 }
@@ -65,6 +67,8 @@ export class ObserverRunner {
         return this.host.arm(effect.atMs);
       case 'probe':
         return this.probe(effect);
+      case 'check-entry':
+        return this.checkEntry(effect.url);
       case 'propose':
         return this.propose(effect);
       case 'report':
@@ -79,6 +83,10 @@ export class ObserverRunner {
       const { result, mainLagMs, lateMs } = found ?? NO_RESULT;
       this.give({ kind: 'probed', nodeId, incarnation, by, result, mainLagMs, requestedAtMs, lateMs });
     });
+  }
+
+  private checkEntry(url: string): void {
+    this.host.checkEntry?.(url, (hasPassed) => this.give({ kind: 'entry-checked', url, hasPassed }));
   }
 
   private propose({ ticket, commands }: Extract<Effect, { kind: 'propose' }>): void {

@@ -14,6 +14,7 @@ import { isExpired } from './checked.js';
 import { waitsForMoreCrashes } from './crash-batch.js';
 import type { Proposal } from './decide.js';
 import type { Effect, Note } from './effect.js';
+import type { EntryPointOutage } from './entry-points.js';
 import { Facts, type Unobserved } from './facts.js';
 import { isSameFault } from './fault.js';
 import { findingOf } from './findings.js';
@@ -21,13 +22,14 @@ import type { Now, ObserverInput, Role } from './input.js';
 import { type Next, nextOf } from './next.js';
 import type { NodeFacts } from './node-facts.js';
 import type { ObservedPulse } from './node-table.js';
-import { ADOPT_EVERY_MS, MAIN_LOOP_STALL_MS, REAP_EVERY_MS, WEAKNESS_LENGTH_MAX } from './policy.js';
+import { ADOPT_EVERY_MS, MAIN_LOOP_STALL_MS, REAP_EVERY_MS } from './policy.js';
 import { Proposals } from './proposals.js';
 import { reapReason } from './reap-reason.js';
 import { Refusals } from './refusals.js';
 import type { ObserverOptions } from './rules.js';
 import { AWAITED, type Finding, FOLLOWS, type Observation, type Withheld } from './observation.js';
 import { Verdicts } from './verdicts.js';
+import { weaknessOf } from './weakness.js';
 import { shownOf, whyOf } from './why.js';
 
 const NOTHING: readonly Effect[] = [];
@@ -105,11 +107,11 @@ export class Observer {
     return node === undefined ? null : nextOf(node, this.facts, this.options, now);
   }
 
-  /** The evidence behind a member's state; null if it is no member. */
   sharedIds(nowMs: number): Record<string, string> {
     return this.facts.duplicateIds.listLive(nowMs);
   }
 
+  /** The evidence behind a member's state; null if it is no member. */
   why(nodeId: string, now: Now): Why | null {
     const own = { lastVerdict: this.verdicts.get(nodeId), withheld: this.withheld.get(nodeId) };
     return whyOf(nodeId, this.facts, this.options, own, now);
@@ -123,6 +125,10 @@ export class Observer {
   /** Null unless this coordinator has been behind for long. */
   backlog(nowMs: number): Backlog | null {
     return this.facts.reception.backlog.at(nowMs);
+  }
+
+  entryPointOutages(nowMs: number): EntryPointOutage[] {
+    return this.facts.reception.entryPoints.outages(nowMs);
   }
 
   /** Highest known incarnation of a node; null if the node is unknown. */
@@ -181,6 +187,9 @@ export class Observer {
       case 'lane':
         this.effects.push(...this.facts.laneChanged(input.nodeId, input.incarnation, input.is, now.ms));
         return true;
+      case 'entry-checked':
+        this.facts.reception.entryPoints.checked(input.url, input.hasPassed, now.ms);
+        return false;
       case 'exit':
         this.facts.nodes.exitReported(input.nodeId, input.incarnation);
         return false;
@@ -220,7 +229,7 @@ export class Observer {
       if (!this.isAsAgreed(taken.node)) this.consider(taken.node, now);
     }
     // Our own heartbeat is known already when it comes through the bus, and proves the partition all the same.
-    const hasCanary = input.lane === 'bus' && this.facts.hasCanaryNow(input.partition, now.ms);
+    const hasCanary = input.lane === 'bus' && this.facts.reception.hasCanaryNow(input.partition, now.ms);
     if (hasChanges || hasCanary)
       this.noteUnobserved(this.facts.pathProven(input.lane, input.partition, now.ms, hasCanary ? 0 : ageMs));
     return needsArming;
@@ -268,7 +277,7 @@ export class Observer {
     if (this.facts.investigations.isReviewedAtTick(now.ms)) this.review(now);
     if (now.ms - this.adoptedAtMs >= ADOPT_EVERY_MS) this.reviewChecked(now);
     this.brakes.isGrowing = false;
-    this.effects.push(...this.facts.firstProbes(now.ms));
+    this.effects.push(...this.facts.routineProbes(now.ms));
     if (this.role.isLeader) this.brakes.release(this.role, now);
     if (now.ms - this.adoptedAtMs >= ADOPT_EVERY_MS) this.adoptMembers(now);
     if (now.ms - this.reapedAtMs >= REAP_EVERY_MS) this.reap(now);
@@ -413,15 +422,10 @@ export class Observer {
   private command(node: NodeFacts, proposal: Proposal, now: Now): SingleCommand {
     const { nodeId, incarnation, seq } = node;
     const isByScore = proposal.kind === 'grade' && proposal.to === 'DEGRADED' && node.unserved === '';
-    const reason = isByScore ? `${proposal.reason}${this.weaknessOf(node, now)}` : proposal.reason;
+    const reason = isByScore
+      ? `${proposal.reason}${weaknessOf(node, this.facts.nodes.pulse(nodeId, now.ms), this.options)}`
+      : proposal.reason;
     return { nodeId, incarnation, seq, ...proposal, reason, term: this.role.term, atUnixMs: now.unixMs };
-  }
-
-  private weaknessOf({ nodeId, fault }: NodeFacts, now: Now): string {
-    if (fault?.cause === 'errors' || fault?.cause === 'slow') return `: ${fault.detail}`;
-    const reading = this.facts.nodes.pulse(nodeId, now.ms);
-    const weakness = reading === null ? '' : (this.options.describeSymptom?.(reading) ?? '');
-    return weakness === '' ? '' : `: ${weakness}`.slice(0, WEAKNESS_LENGTH_MAX);
   }
 
   /** Forgets silent non-members, and proposes to remove members that have long been gone or must make room. */

@@ -41,6 +41,23 @@ export const LAGGING = { fromMs: 250, forMs: 10_000 };
  */
 export const BACKLOG = { afterMs: 30_000, shareMin: 1 / 3, overAfterMs: 10_000 };
 
+// ---- Entry points: when the silence of a member behind a proxy counts ----
+
+export const ENTRY_POINT = {
+  /** It must have worked this long without the member. An agent tries again within 5 s, and an attempt may take 2 s. */
+  reconnectMs: 8000,
+  /** Proofs that are further apart leave room for an outage. */
+  gapMs: 3000,
+  /** The silence that counts without any proof, behind an entry point that has never passed a check. */
+  uncheckedMs: 60_000,
+  checkEveryMs: 1000,
+  idleCheckEveryMs: 30_000,
+  checksPerTick: 4,
+  /** It is forgotten this long after its last member. Exceeds the longest interval of heartbeats. */
+  keptMs: 120_000,
+  countMax: 1000,
+};
+
 // ---- Lost heartbeats: when a node is unsteady, and how it recovers ----
 
 /** The last heartbeats that count. One long outage is silence, which has its own limits, so it counts as two losses. */

@@ -3,6 +3,7 @@
  * away. Only then does its silence say something about the node.
  */
 import { BacklogWatch } from './backlog.js';
+import { EntryPoints } from './entry-points.js';
 import type { Lane } from './input.js';
 import type { Lanes } from './lanes.js';
 import type { NodeFacts } from './node-facts.js';
@@ -12,6 +13,7 @@ import { SelfCheck, type ReceptionGap } from './self-check.js';
 export class Reception {
   readonly selfCheck: SelfCheck;
   readonly backlog = new BacklogWatch();
+  readonly entryPoints: EntryPoints;
   private isBusUp = true;
   /** The bus is away, and most nodes with a direct lane send their heartbeats over it. */
   private areLanesEnough = false;
@@ -26,6 +28,7 @@ export class Reception {
     nowMs: number,
   ) {
     this.selfCheck = new SelfCheck({ pauseMs: OWN_PAUSE_MS, blindAfterMs: BLIND_INTERVALS * intervalMs }, nowMs);
+    this.entryPoints = new EntryPoints(lanes);
   }
 
   setBus(isUp: boolean): void {
@@ -66,6 +69,11 @@ export class Reception {
     // A node that has, or had, a direct lane would use it while the bus is down.
     const hasLane = this.lanes.has(node.nodeId) || node.directAtMs !== -Infinity;
     return this.areLanesEnough && hasLane && this.directAtMs >= dueAtMs;
+  }
+
+  /** Whether our own heartbeat came through the bus at this very moment. */
+  hasCanaryNow(partition: number | null, nowMs: number): boolean {
+    return partition !== null && this.selfCheck.canaryAgeMs(partition, nowMs) === 0;
   }
 
   /** Whether heartbeats have lately waited in the bus. */

@@ -1,6 +1,7 @@
 /** Explains to people why a member is in its state: what is agreed, what this coordinator sees, and what it waits for. */
 import type { Evidence as ShownEvidence, EvidenceClass, Why } from '@muster/contracts';
 import { isGone, type Member, recordFactsOf } from '@muster/membership';
+import { doubtAboutEntry } from './entry-points.js';
 import { findingOf, hasHungUp, mainLoopStallMs } from './findings.js';
 import type { Now } from './input.js';
 import type { KnownFacts } from './known-facts.js';
@@ -45,7 +46,8 @@ export function whyOf(
       ? ''
       : node === undefined
         ? reception.selfCheck.reason(now.ms)
-        : reception.doubtAbout(node, now.ms) || (isUnjudged(node, facts, options, now.ms) ? BEHIND : ''),
+        : reception.doubtAbout(node, now.ms) ||
+          (isUnjudged(node, facts, options, now.ms) ? doubtAboutEntry(node, facts, now.ms) || BEHIND : ''),
     canary:
       node === undefined || canaryAgeMs === null
         ? null

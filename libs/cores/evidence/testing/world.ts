@@ -33,6 +33,8 @@ export interface WorldOptions {
   readonly lanes?: boolean;
   /** Whether members announce a probe address. */
   readonly addressed?: boolean;
+  /** All members report on relayed lanes through this entry point. It needs `lanes: false`. */
+  readonly via?: string;
 }
 
 export interface Node {
@@ -81,6 +83,9 @@ export class World {
   readonly says = new Map<string, Partial<Beat>>();
   /** Beats that are lost on the bus. */
   loses: (beat: Beat, nowMs: number) => boolean = () => false;
+  /** Whether a relayed heartbeat of the node gets through now, and whether a check of the entry point does. */
+  relays: (nodeId: string) => boolean = () => true;
+  passesCheck: () => boolean = () => true;
   /** Commits so far, each with its changes. */
   readonly commits: string[][] = [];
   /**
@@ -258,6 +263,10 @@ export class World {
       }
       case 'probe':
         return this.probe(effect);
+      case 'check-entry':
+        return this.after(5, () =>
+          this.step({ kind: 'entry-checked', url: effect.url, hasPassed: this.passesCheck() }),
+        );
       case 'propose':
         return this.after(COMMIT_MS, () => this.commit(effect.ticket));
       case 'report':
@@ -406,10 +415,16 @@ export class World {
       sentMonoMs: this.nowMs,
       mainLagMs: this.lagOf(node),
       ...(this.options.addressed === false ? { httpUrl: null, probeUrl: null } : {}),
+      ...(this.options.via === undefined ? {} : { tags: { 'muster-via': this.options.via } }),
       ...this.says.get(nodeId),
       ...more,
     });
     if (node.mode === 'cut' || node.mode === 'gone') return;
+    if (this.options.via !== undefined) {
+      if (this.relays(nodeId))
+        this.step({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'direct', partition: null });
+      return;
+    }
     if (this.isBusUp) this.publish(beat, node.partition);
     if ((!this.isBusUp || (this.testsLanes && seq % 6 === 0)) && (this.options.lanes ?? true))
       this.after(1, () => this.step({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'direct', partition: null }));

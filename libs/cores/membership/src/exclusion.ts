@@ -1,5 +1,5 @@
 /** The only rule on which listed members get no requests and no discovery answers, and why. */
-import type { Exclusion, MemberRecord } from '@muster/contracts';
+import type { Exclusion, MemberRecord, ViaTag } from '@muster/contracts';
 import { afterNaming, isStray, type ServiceEnvironment } from './environments.js';
 import type { ForeignAddress, TokenState } from './member.js';
 import { environmentIn } from './origin.js';
@@ -53,11 +53,15 @@ export function isSameIdentity(a: Identity, b: Identity): boolean {
   return isSameName(a, b) || isSameName(markAsTeams(asAnnounced(a)), markAsTeams(asAnnounced(b)));
 }
 
+/** The way by which a member reports is no part of its name: it keeps its requests while it moves to another. */
+const VIA_TAG: ViaTag = 'muster-via';
+const listNamingTags = ({ tags }: Judged): string[] => Object.keys(tags).filter((name) => name !== VIA_TAG);
+
 function isSameName(a: Judged, b: Judged): boolean {
-  const names = Object.keys(a.tags);
+  const names = listNamingTags(a);
   return (
     a.service === b.service &&
-    names.length === Object.keys(b.tags).length &&
+    names.length === listNamingTags(b).length &&
     names.every((name) => a.tags[name] === b.tags[name])
   );
 }

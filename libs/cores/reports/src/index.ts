@@ -119,3 +119,4 @@ export { addPodToLastWords } from './processes/last-words.js';
 export { DESTINATION } from './targets/addresses.js';
 export { formatHandled } from './processes/handled.js';
 export { isOnBehalfOfService } from './processes/shed.js';
+export { RelayedRuns } from './jobs/relayed-runs.js';

@@ -25,7 +25,7 @@ export interface LaneRoom {
 }
 
 /** Null when the request may become a lane. */
-export function whyNoLane(request: IncomingMessage, { state, isFull, lanesMax, whenFull }: LaneRoom): ErrorBody | null {
+export function whyNoLane(request: IncomingMessage, room: LaneRoom): ErrorBody | null {
   const path = (request.url ?? '').split('?')[0];
   if (request.method !== 'GET' || path !== LANE_PATH)
     return { statusCode: 404, code: 'NOT_FOUND', message: `nothing can be upgraded here but GET ${LANE_PATH}` };
@@ -35,6 +35,11 @@ export function whyNoLane(request: IncomingMessage, { state, isFull, lanesMax, w
       code: 'LANE_PROTOCOL',
       message: `a lane speaks '${LANE_PROTOCOL}', not '${request.headers.upgrade?.slice(0, 40)}'`,
     };
+  return whyNoRoom(room);
+}
+
+/** Null when another lane of either kind may be opened. */
+export function whyNoRoom({ state, isFull, lanesMax, whenFull }: LaneRoom): ErrorBody | null {
   if (state === 'starting')
     return {
       statusCode: 503,

@@ -5,7 +5,7 @@ import { type AgentMessage, agentMessageSchema } from '@muster/contracts';
 import { damaged, TestTimers } from '@muster/testing';
 import fc from 'fast-check';
 import { sampleBeat } from '../testing/sample-beat.js';
-import { type CutReason, Lane, type LaneMemory } from './lane.js';
+import { type CutReason, DirectLane, type Lane, type LaneMemory } from './lane.js';
 
 /** A socket on which time passes when the test says so. */
 class StillSocket extends EventEmitter {
@@ -39,7 +39,7 @@ class StillSocket extends EventEmitter {
 test('a lane that brings nothing for three minutes is let go, with the reason, once', () => {
   const socket = new StillSocket();
   const ended: (CutReason | null)[] = [];
-  new Lane(socket as unknown as Socket, {
+  new DirectLane(socket as unknown as Socket, {
     message: () => undefined,
     unreadable: () => undefined,
     closed: (_, cut) => void ended.push(cut),
@@ -53,7 +53,7 @@ function opened(memory?: LaneMemory, timers?: Timers) {
   const socket = new StillSocket();
   const seen = { messages: [] as AgentMessage[], reasons: [] as string[], cuts: [] as (CutReason | null)[] };
   const listener = {
-    message: (from: Lane, message: AgentMessage) => {
+    message: (from: DirectLane, message: AgentMessage) => {
       if (message.kind === 'hello') from.identity = message;
       if (message.kind === 'probed') from.answered(message.id, message);
       seen.messages.push(message);
@@ -61,7 +61,7 @@ function opened(memory?: LaneMemory, timers?: Timers) {
     unreadable: (_: Lane, reason: string) => void seen.reasons.push(reason),
     closed: (_: Lane, cut: CutReason | null) => void seen.cuts.push(cut),
   };
-  const lane = new Lane(socket as unknown as Socket, listener, undefined, memory, timers);
+  const lane = new DirectLane(socket as unknown as Socket, listener, undefined, memory, timers);
   return { lane, socket, ...seen };
 }
 

@@ -34,6 +34,20 @@ export const CUT_REASONS = [
 ] as const;
 export type CutReason = (typeof CUT_REASONS)[number];
 
+/** What direct and relayed lanes have in common. */
+export interface Lane {
+  /** The node at the other end; null before its hello. */
+  identity: LaneIdentity | null;
+  /** The drain state last sent to the agent; null if none. */
+  toldDraining: boolean | null;
+  /** The credential that it was opened with. */
+  readonly authorization?: string | undefined;
+  readonly address: string | undefined;
+  send(message: CoordinatorMessage): void;
+  /** Closes the lane from this side. */
+  cut(reason: CutReason): void;
+}
+
 export interface LaneListener {
   message(lane: Lane, message: AgentMessage): void;
   /** A message could not be decoded and was skipped. */
@@ -74,10 +88,8 @@ export interface LaneMemory {
   unfinishedBytes: number;
 }
 
-export class Lane {
-  /** The node at the other end; null before its hello. */
+export class DirectLane implements Lane {
   identity: LaneIdentity | null = null;
-  /** The drain state last sent to the agent; null if none. */
   toldDraining: boolean | null = null;
   private readonly lines = new LineSplitter(LANE_LINE_BYTES_MAX);
   private readonly rate = new LaneRate();
@@ -91,7 +103,6 @@ export class Lane {
   constructor(
     private readonly socket: Socket,
     private readonly listener: LaneListener,
-    /** The credential that it was opened with. */
     readonly authorization?: string,
     private readonly memory: LaneMemory = { unfinishedBytes: 0 },
     private readonly timers: Timers = systemTimers,

@@ -1,6 +1,7 @@
 /**
  * The server end of direct lanes, at a coordinator or at a gateway that keeps the members itself. Maps nodes to lanes
- * and passes messages both ways. A closed lane is only reported; detection decides what it means.
+ * and passes messages both ways. A closed lane is only reported; detection decides what it means. Relayed lanes carry
+ * the same messages, but are neither reported nor asked to probe.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -11,16 +12,20 @@ import type {
   BeatResult,
   CoordinatorMessage,
   ErrorBody,
+  LaneAnswer,
+  LaneRequest,
   Logger,
   MemberRecord,
   MemberStatus,
   ProbeTarget,
 } from '@muster/contracts';
 import { CutLog } from './cut-log.js';
-import { type CutReason, type HelperAnswer, Lane, type LaneListener } from './lane.js';
+import { type CutReason, DirectLane, type HelperAnswer, type Lane, type LaneListener } from './lane.js';
+import { LaneIndex } from './lane-index.js';
 import { LaneOrigins } from './lane-origins.js';
-import { acceptUpgrade, type LaneRoom, refuseUpgrade, whyNoLane } from './lane-upgrade.js';
+import { acceptUpgrade, type LaneRoom, refuseUpgrade, whyNoLane, whyNoRoom } from './lane-upgrade.js';
 import { reconnectSpread } from './reconnect-spread.js';
+import { RelayedLane } from './relayed-lane.js';
 
 /** States of a newer process that are reported to older ones with the same node id. */
 const SENT_TO_OLDER: ReadonlySet<MemberStatus> = new Set(['JOINING', 'LEFT', 'DOWN']);
@@ -70,8 +75,9 @@ export interface LanesOptions {
 export class Lanes implements LaneListener {
   private readonly memory = { unfinishedBytes: 0 };
   private readonly connected = new Set<Lane>();
-  /** Identified lanes by node id and incarnation: the newest of each process. */
-  private readonly byNode = new Map<string, Map<number, Lane>>();
+  /** A process may have one lane of each kind, so that a late relayed request does not displace its direct lane. */
+  private readonly direct = new LaneIndex<DirectLane>();
+  private readonly relayed = new LaneIndex<RelayedLane>();
   private readonly origins = new LaneOrigins();
   private state: LaneRoom['state'] = 'starting';
   private wantsCompactBeats = false;
@@ -92,23 +98,16 @@ export class Lanes implements LaneListener {
     return this.connected.size;
   }
 
-  /** Number of nodes with a lane. */
+  /** Number of nodes with a direct lane. */
   get nodeCount(): number {
-    return this.byNode.size;
+    return this.direct.nodeCount;
   }
 
   /** Answers an HTTP upgrade: with a lane, or with the reason why there is none. */
   upgrade(request: IncomingMessage, stream: Duplex, head: Buffer): void {
-    const {
-      lanesMax,
-      whenFull = 'use another coordinator, or raise coordinator.lanesMax',
-      whyNot,
-      metrics,
-    } = this.options;
+    const { whyNot, metrics } = this.options;
     const { authorization } = request.headers;
-    const refusal =
-      whyNoLane(request, { state: this.state, isFull: this.connected.size >= lanesMax, lanesMax, whenFull }) ??
-      whyNot(authorization, []);
+    const refusal = whyNoLane(request, this.room) ?? whyNot(authorization, []);
     if (refusal !== null) {
       if (refusal.code === 'LANES_EXHAUSTED') this.options.onFull?.();
       metrics.laneRefused(refusal.code, request.socket.remoteAddress);
@@ -118,9 +117,29 @@ export class Lanes implements LaneListener {
       return refuseUpgrade(stream, refusal);
     }
     acceptUpgrade(stream);
-    const lane = new Lane(stream as Socket, this, authorization, this.memory);
+    const lane = new DirectLane(stream as Socket, this, authorization, this.memory);
     this.connected.add(lane);
     lane.begin(head);
+  }
+
+  /** Answers one request of a relayed lane, and opens that lane if need be. The caller has checked the credential. */
+  exchange(
+    { nodeId, incarnation, isFirst, messages }: LaneRequest,
+    { authorization, address }: Pick<Lane, 'authorization' | 'address'>,
+  ): LaneAnswer | ErrorBody {
+    const known = this.relayed.get({ nodeId, incarnation });
+    if (known !== undefined && !isFirst && known.authorization === authorization)
+      return { messages: known.exchange(messages) };
+    known?.cut('replaced');
+    const refusal = whyNoRoom(this.room);
+    if (refusal !== null) {
+      if (refusal.code === 'LANES_EXHAUSTED') this.options.onFull?.();
+      this.options.metrics.laneRefused(refusal.code, address);
+      return refusal;
+    }
+    const lane = new RelayedLane(this, authorization, address);
+    this.connected.add(lane);
+    return { messages: lane.exchange([{ v: 1, kind: 'hello', nodeId, incarnation }, ...messages]) };
   }
 
   /** Asks member `by` to probe `target`. Null if it has no lane here or gives no answer. */
@@ -136,23 +155,22 @@ export class Lanes implements LaneListener {
     for (const change of changes) {
       if (change.kind !== 'updated' && change.kind !== 'transition') continue;
       const { nodeId, incarnation, marks } = change.member;
-      const ofNode = this.byNode.get(nodeId);
-      if (change.kind === 'transition' && SENT_TO_OLDER.has(change.member.status))
-        for (const [other, lane] of ofNode ?? []) if (other < incarnation) this.welcome(lane, nodeId);
-      const lane = ofNode?.get(incarnation);
-      if (lane !== undefined)
-        this.sendDraining(lane, {
-          isDraining: marks.includes('draining'),
-          reason: change.kind === 'updated' ? (change.reason ?? '') : '',
-          index: change.member.index,
-        });
+      const isForOlder = change.kind === 'transition' && SENT_TO_OLDER.has(change.member.status);
+      for (const [other, lane] of this.lanesOf(nodeId)) {
+        if (isForOlder && other < incarnation) this.welcome(lane, nodeId);
+        if (other === incarnation)
+          this.sendDraining(lane, {
+            isDraining: marks.includes('draining'),
+            reason: change.kind === 'updated' ? (change.reason ?? '') : '',
+            index: change.member.index,
+          });
+      }
     }
   }
 
   /** Does nothing if that process has no lane here. */
   send(nodeId: string, incarnation: number, message: CoordinatorMessage): void {
-    const lane = this.byNode.get(nodeId)?.get(incarnation);
-    if (lane !== undefined) this.say(lane, message);
+    for (const [other, lane] of this.lanesOf(nodeId)) if (other === incarnation) this.say(lane, message);
   }
 
   /** Asks all agents, those that connect later too, for compact beats on the bus. */
@@ -194,7 +212,7 @@ export class Lanes implements LaneListener {
           ...reconnectSpread(this.count),
         });
       case 'probed':
-        return lane.answered(message.id, message);
+        if (lane instanceof DirectLane) lane.answered(message.id, message);
     }
   }
 
@@ -228,17 +246,27 @@ export class Lanes implements LaneListener {
     if (claimed !== null && (claimed.nodeId !== nodeId || claimed.incarnation > incarnation))
       return lane.cut('not-itself');
     if (claimed?.incarnation !== incarnation) this.leave(lane, true);
-    const ofNode = this.byNode.get(nodeId) ?? new Map<number, Lane>();
-    this.byNode.set(nodeId, ofNode);
-    const before = ofNode.get(incarnation);
     lane.identity = { nodeId, incarnation };
-    ofNode.set(incarnation, lane);
+    const before = this.indexOf(lane).set(lane.identity, lane);
     if (before !== lane) before?.cut('replaced');
     this.welcome(lane, nodeId);
     const { marks = [], index } = member(nodeId) ?? {};
     lane.toldDraining = null;
     this.sendDraining(lane, { isDraining: marks.includes('draining'), reason: 'as agreed before', index });
-    if (before === undefined) changed(nodeId, incarnation, 'open');
+    if (before === undefined && lane instanceof DirectLane) changed(nodeId, incarnation, 'open');
+  }
+
+  private get room(): LaneRoom {
+    const { lanesMax, whenFull = 'use another coordinator, or raise coordinator.lanesMax' } = this.options;
+    return { state: this.state, isFull: this.connected.size >= lanesMax, lanesMax, whenFull };
+  }
+
+  private indexOf(lane: Lane): LaneIndex<Lane> {
+    return lane instanceof DirectLane ? this.direct : this.relayed;
+  }
+
+  private lanesOf(nodeId: string): [number, Lane][] {
+    return [...this.direct.of(nodeId), ...this.relayed.of(nodeId)];
   }
 
   private mayStay(lane: Lane, nodeId: string | undefined): boolean {
@@ -278,13 +306,10 @@ export class Lanes implements LaneListener {
 
   private leave(lane: Lane, shouldNotify: boolean): void {
     const { identity } = lane;
-    if (identity === null) return;
-    const ofNode = this.byNode.get(identity.nodeId);
-    // The lane was replaced, so the process is still connected.
-    if (ofNode?.get(identity.incarnation) !== lane) return;
-    ofNode.delete(identity.incarnation);
-    if (ofNode.size === 0) this.byNode.delete(identity.nodeId);
-    if (shouldNotify) this.options.changed(identity.nodeId, identity.incarnation, 'closed');
+    // If the lane was replaced, the process is still connected.
+    if (identity === null || !this.indexOf(lane).delete(identity, lane)) return;
+    if (shouldNotify && lane instanceof DirectLane)
+      this.options.changed(identity.nodeId, identity.incarnation, 'closed');
   }
 
   private take(lane: Lane, beat: Beat): BeatResult {
@@ -319,11 +344,9 @@ export class Lanes implements LaneListener {
     });
   }
 
-  private laneOf(nodeId: string): Lane | null {
-    let newest: Lane | null = null;
-    for (const lane of this.byNode.get(nodeId)?.values() ?? [])
-      if (newest === null || (lane.identity?.incarnation ?? 0) > (newest.identity?.incarnation ?? 0)) newest = lane;
-    return newest;
+  private laneOf(nodeId: string): DirectLane | null {
+    const [newest] = this.direct.of(nodeId).sort(([a], [b]) => b - a);
+    return newest?.[1] ?? null;
   }
 
   private say(lane: Lane, message: CoordinatorMessage): void {

@@ -47,6 +47,7 @@ import type {
 import { watchesOf } from './consumers/member-watches.js';
 import type { Watches } from './consumers/watches.js';
 import { CoordinatorList } from './lane/coordinator-list.js';
+import { coordinatorSourceOf } from './identity/coordinator-source.js';
 import { deferred } from './runtime/deferred.js';
 import { EngineHost } from './engine/engine-host.js';
 import { completed, type EngineSetup, type FromEngine, type MainFacts, TOO_LATE } from './engine/messages.js';
@@ -114,8 +115,9 @@ export class Agent {
     this.logger = loggerOf(options.logger ?? undefined, () => this.nodeId);
     this.coordinators = new CoordinatorList({
       ...onTimers(this.timers),
-      source: options.coordinators,
+      source: coordinatorSourceOf(options, this.logger),
       isShort: () => this.shared.get('lanesOpen') < this.shared.get('lanesWanted'),
+      isDirect: () => this.shared.get('isDirect') === 1,
       onChange: (urls) => this.engine.post({ kind: 'coordinators', urls }),
       logger: this.logger,
     });
@@ -166,7 +168,7 @@ export class Agent {
   get isAdmitted(): boolean {
     const { coordinators } = this.options;
     if (this.options === SWITCHED_OFF) return true;
-    if (typeof coordinators !== 'function' && coordinators.length === 0) return this.bus.hasSent;
+    if (typeof coordinators !== 'function' && coordinators?.length === 0) return this.bus.hasSent;
     return this.shared.get('laneOpens') > 0 && (this.bus.hasSent || this.shared.get('sentDirect') > 0);
   }
 
@@ -368,7 +370,7 @@ export class Agent {
       impairment: () => this.impairment(),
       errorMessages: this.options.errorMessages,
       quoteMessage,
-      coordinators: () => this.coordinators.urls,
+      coordinators: () => this.coordinators.urlsInUse,
       token: () => this.source.known().token,
       tls: new ClientTls(this.options.tls),
       logger: this.logger,
@@ -385,10 +387,10 @@ export class Agent {
       nodeId: () => this.nodeId,
       logger: this.logger,
       tls: this.options.tls,
-      coordinators: () => this.coordinators.urls,
+      coordinators: () => this.coordinators.urlsInUse,
       token: () => this.facts.token,
       leave: () => this.leave(),
-      registerCheck: (name, check) => this.registerCheck(name, check),
+      registerCheck: (name, check) => this.registerCheck(name, check, { verbatim: true }),
       sendCheck: (name) => void this.source.checks.refresh(name).then(() => this.beatAtOnce()),
     }));
   }

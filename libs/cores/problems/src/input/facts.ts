@@ -68,6 +68,12 @@ export interface Facts {
   readonly bus: (Outage & { readonly wasUp: boolean; readonly isKafka: boolean }) | null;
   /** This field is set while the coordinator has long been behind, because its event loop stalls or its bus is late. */
   readonly backlog?: { readonly cause: 'stalls' | 'bus'; readonly forMs: number } | null;
+  /** The proxies that have stopped answering, each with the members whose heartbeats come through it. */
+  readonly entryPointOutages?: readonly {
+    readonly url: string;
+    readonly forMs: number;
+    readonly nodeIds: readonly string[];
+  }[];
   /** The limits of the coordinator that keep something unwatched. */
   readonly limits?: readonly ReachedLimit[];
   /** Maps each node id under which two processes beat to their addresses, with the older process first. */

@@ -235,6 +235,7 @@ export type LoneKind =
   | 'bus'
   | 'kafka'
   | 'backlog'
+  | 'entry-point'
   | 'full'
   | 'unwatched';
 

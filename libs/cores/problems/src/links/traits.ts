@@ -165,6 +165,7 @@ export const CAUSE_TRAITS = {
   kafka: USUAL,
   full: { ...USUAL, verdict: { kind: 'degraded', fault: undefined } },
   backlog: { ...USUAL, verdict: { kind: 'degraded', fault: undefined } },
+  'entry-point': { ...USUAL, verdict: { kind: 'degraded', fault: undefined } },
   unwatched: { ...USUAL, verdict: { kind: 'degraded', fault: undefined } },
 
   // This cause keeps a problem open after its real cause has ended, until the affected services are well.

@@ -82,6 +82,7 @@ function assessSymptom(
       return 'blind';
     case 'kafka':
     case 'backlog':
+    case 'entry-point':
     case 'full':
       return 'less-seen';
     case 'turned-away':

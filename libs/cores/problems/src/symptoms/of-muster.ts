@@ -1,4 +1,4 @@
-/** Finds trouble that limits what Muster itself can see: a lost bus, a lost Kafka, a backlog, or its own restart. */
+/** Finds trouble that limits what Muster itself can see: a lost bus, a lost Kafka, a backlog, a stopped proxy, or its own restart. */
 import { BUS_AWAY_MS, RECENT_MS } from '@muster/reports';
 import { BUS_KEY, convertToUnixMs, RESTART_KEY } from '../input/facts.js';
 import type { Context } from '../topology/topology.js';
@@ -8,6 +8,7 @@ import type { OwnSymptom } from './symptom.js';
 export const findMusterSymptoms = (context: Context): OwnSymptom[] => [
   ...findOutages(context),
   ...findBacklog(context),
+  ...findEntryPointOutages(context),
   ...findLimitSymptoms(context),
   ...findRestart(context),
 ];
@@ -34,6 +35,16 @@ function findRestart({ facts: { restart, nowUnixMs, graceMs } }: Context): OwnSy
   if (restart === undefined || Math.abs(nowUnixMs - restart.atUnixMs) >= RECENT_MS) return [];
   if (restart.wasOrderly && (restart.unwatchedMs ?? 0) < graceMs) return [];
   return [{ kind: 'unwatched', key: RESTART_KEY, restart, isMaterial: true, sinceUnixMs: restart.atUnixMs }];
+}
+
+/** An outage within the grace period is no problem, because that is how long a restart of a proxy may take. */
+function findEntryPointOutages({ facts, past }: Context): OwnSymptom[] {
+  const { entryPointOutages: outages = [], graceMs } = facts;
+  if (outages.length === 0) return [];
+  const key = 'cluster/proxy';
+  const forMs = Math.max(...outages.map((outage) => outage.forMs));
+  const isMaterial = past.open.has(key) || forMs >= graceMs;
+  return [{ kind: 'entry-point', key, outages, isMaterial, sinceUnixMs: convertToUnixMs(forMs, facts) }];
 }
 
 function findBacklog({ facts, past }: Context): OwnSymptom[] {

@@ -198,6 +198,7 @@ export type OwnSymptom = Base &
     | { readonly kind: 'bus'; readonly outage: NonNullable<Facts['bus']> }
     | { readonly kind: 'kafka'; readonly outage: Outage & { readonly name: string } }
     | { readonly kind: 'backlog'; readonly backlog: NonNullable<Facts['backlog']> }
+    | { readonly kind: 'entry-point'; readonly outages: NonNullable<Facts['entryPointOutages']> }
     | { readonly kind: 'full'; readonly limit: NonNullable<Facts['limits']>[number] }
     | { readonly kind: 'unwatched'; readonly restart: NonNullable<Facts['restart']> }
   );

@@ -185,6 +185,8 @@ function formatSymptom(symptom: Symptom): string {
       return 'it does not answer';
     case 'full':
       return symptom.limit.name;
+    case 'entry-point':
+      return symptom.outages.map(({ url }) => url).join(', ');
     case 'backlog':
       return symptom.backlog.cause;
     case 'kept-out':

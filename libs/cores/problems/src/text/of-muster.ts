@@ -34,6 +34,16 @@ const BACKLOGS = {
 
 export const wordBacklog: Wording<'backlog'> = ({ symptoms: [symptom] }) => BACKLOGS[symptom?.backlog.cause ?? 'bus'];
 
+export const wordEntryPoint: Wording<'entry-point'> = ({ symptoms: [symptom] }) => {
+  const outages = symptom?.outages ?? [];
+  const hosts = formatNames([...new Set(outages.map(({ url }) => plain(url.replace(/^https?:\/\/|\/$/g, ''))))]);
+  return {
+    title: `Muster is unreachable at ${hosts}`,
+    reason: `No heartbeats arrive from ${formatNames(outages.flatMap(({ nodeIds }) => nodeIds))}, and Muster cannot reach itself at that address either. This is not held against any member, so a failure behind that address may go unnoticed.`,
+    advice: "Check the proxy or load balancer at that address, and Muster's gateways behind it.",
+  };
+};
+
 export const wordUnwatched: Wording<'unwatched'> = ({ symptoms: [symptom] }) => {
   const { unwatchedMs = null, wasOrderly = false } = symptom?.restart ?? {};
   const duration = unwatchedMs === null ? 'an unknown time' : `about ${formatSeconds(unwatchedMs)}`;

@@ -81,6 +81,7 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   bus: muster.wordBus,
   kafka: muster.wordWatchedKafka,
   backlog: muster.wordBacklog,
+  'entry-point': muster.wordEntryPoint,
   full: wordFull,
   unwatched: muster.wordUnwatched,
   recovery: wordRecovery,

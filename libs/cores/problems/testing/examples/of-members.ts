@@ -178,6 +178,11 @@ export const OF_MUSTER: readonly Example[] = [
   inShop('backlog', 'The leading coordinator is short of CPU.', (shop) =>
     see(shop, { backlog: { cause: 'stalls', forMs: 30_000 } }),
   ),
+  inShop('entry-point', 'The proxy through which a service reports has stopped.', (shop) =>
+    see(shop, {
+      entryPointOutages: [{ url: 'https://muster.example.com/', forMs: 60_000, nodeIds: ['orders-1', 'orders-2'] }],
+    }),
+  ),
   inShop('full', 'The cluster has as many running members as it may keep.', (shop) =>
     see(shop, { limits: [{ name: 'members', isProblem: true, forMs: 30_000, services: ['export'] }] }),
   ),

@@ -59,6 +59,8 @@ export const JOB_FITTING_SHARE = 0.75;
 
 /** A run reports every 5 s from a thread of its own. After this long without a report, it counts as killed. */
 export const RUN_SILENT_MS = 25_000;
+/** After an outage of its proxy, a run that goes on has had three chances to report within this time. */
+export const RUN_RETURN_MS = 16_000;
 /**
  * A single failed run waits `beginsMs` for a retry, which Kubernetes starts after 10 s. If one has begun by then, the
  * failure waits for its result, until `endsMs` have passed.

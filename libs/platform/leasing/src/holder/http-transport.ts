@@ -10,7 +10,7 @@ import {
   leaseWaitAnswerSchema,
 } from '@muster/contracts';
 import { CoordinatorChoice, lateMsOf } from '@muster/leases';
-import { bearer, type ClientTls, Connections, exchange } from '@muster/net';
+import { type ClientTls, Connections, exchange } from '@muster/net';
 import type { HolderOptions, LeaseTransport } from './channel.js';
 import { LeaseError } from './lease.js';
 import { LeaseClient } from './lease-client.js';
@@ -115,7 +115,8 @@ export class HttpTransport implements LeaseTransport {
     const { token, tls } = this.options;
     const { status, text } = await exchange(new URL(`cluster/leases/${path}`, url.endsWith('/') ? url : `${url}/`), {
       method: 'POST',
-      headers: { 'content-type': 'application/json', ...bearer(token()) },
+      headers: { 'content-type': 'application/json' },
+      token: token(),
       body: JSON.stringify(body),
       tls: tls.connect(),
       bytesMax: ANSWER_BYTES_MAX,

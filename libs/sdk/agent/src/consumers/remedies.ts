@@ -1,6 +1,6 @@
 /** Applies the remedy of a stuck consumer, once the leading coordinator has given this member its turn. */
 import type { Logger, RemedyTurn } from '@muster/contracts';
-import { bearer, ClientTls, type ClientTlsOptions, exchange } from '@muster/net';
+import { ClientTls, type ClientTlsOptions, exchange } from '@muster/net';
 import { errorText } from './error-text.js';
 import type { Watch } from './watch.js';
 
@@ -59,7 +59,8 @@ export class Remedies {
     const target = new URL('cluster/groups/remedy', urls[this.requestCount++ % urls.length]);
     const { status, text } = await exchange(target, {
       method: 'POST',
-      headers: { 'content-type': 'application/json', ...bearer(host.token()) },
+      headers: { 'content-type': 'application/json' },
+      token: host.token(),
       body: JSON.stringify({ nodeId: host.nodeId(), group }),
       tls: new ClientTls(host.tls).connect(),
       timeoutMs: ANSWER_MS_MAX,

@@ -140,7 +140,7 @@ export class EngineHost {
     const { logger, onDeath } = this.options;
     this.worker = null;
     // These counters are reset, because the dead worker's lanes are closed and its measurements are stale.
-    for (const slot of ['lanesOpen', 'laneInUse', 'mainLagMs'] as const) this.options.shared.set(slot, 0);
+    for (const slot of ['lanesOpen', 'isDirect', 'laneInUse', 'mainLagMs'] as const) this.options.shared.set(slot, 0);
     onDeath();
     switch (this.deaths.next(this.options.timers.nowMs())) {
       case 'worker':

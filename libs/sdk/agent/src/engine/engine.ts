@@ -31,6 +31,7 @@ import {
   type MainFacts,
   type ToEngine,
   wake,
+  withVia,
 } from './messages.js';
 import { PartialListCheck } from './partial-list-check.js';
 import { StallGrowth } from './stall-growth.js';
@@ -136,6 +137,7 @@ export class Engine {
       onDrain: (isDraining, reason) => this.drain(isDraining, reason),
       // An outlier message is dropped while the main loop is stalled, because it would expire before it is read.
       onOutlier: (message) => this.isStalled || post(message),
+      onVia: (via) => note.noteVia(via),
     });
     const note = new LaneChangeLog({
       log: (level, facts, message) => this.log(level, facts, message),
@@ -274,7 +276,7 @@ export class Engine {
       sentMonoMs: this.timers.nowMs(),
       sentUnixMs: this.timers.nowUnixMs(),
       state,
-      tags: tagsWith(this.setup.identity.tags, this.facts),
+      tags: tagsWith(withVia(this.setup.identity.tags, this.lanes.via), this.facts),
       httpUrl,
       probeUrl: this.probeServer?.url ?? null,
       mainLagMs: this.watch.lagMs,

@@ -17,6 +17,7 @@ export class LaneChangeLog {
   private before: LaneInUse | 'unknown' = 'unknown';
   private reported: LaneInUse | 'unknown' = 'unknown';
   private hasBus = false;
+  private via: string | undefined;
   private notedMonoMs = Number.NEGATIVE_INFINITY;
   private readonly warnings = new LogThrottle<LaneInUse>();
 
@@ -32,12 +33,23 @@ export class LaneChangeLog {
     this.options.onChange(lane);
   }
 
+  /** Records the gateway that relays the lanes, or that there is none. */
+  noteVia(via: string | undefined): void {
+    this.via = via;
+    const message =
+      via === undefined
+        ? 'the coordinators are reached directly again'
+        : `the coordinators are not reached directly: using ${via}, where failures are detected later`;
+    this.options.log('info', { via: via ?? null }, message);
+  }
+
   private emit(lane: LaneInUse, reason: string, nowMonoMs: number): void {
     if (lane === this.reported) return;
     const isWarning = lane === 'none' || (lane === 'direct' && this.hasBus);
     if (isWarning && this.warnings.admit(lane, nowMonoMs) === null) return;
     const facts = { lane, before: this.reported, reason };
     const { log } = this.options;
+    const way = this.via === undefined ? 'directly to the coordinators' : `through ${this.via}`;
     this.reported = lane;
     switch (lane) {
       case 'bus':
@@ -50,12 +62,8 @@ export class LaneChangeLog {
         return;
       case 'direct':
         if (this.hasBus)
-          log(
-            'warn',
-            facts,
-            `the bus does not accept heartbeats (${reason}): sending heartbeats directly to the coordinators`,
-          );
-        else log('info', facts, 'sending heartbeats directly to the coordinators');
+          log('warn', facts, `the bus does not accept heartbeats (${reason}): sending heartbeats ${way}`);
+        else log('info', facts, `sending heartbeats ${way}`);
         return;
       case 'none':
         log('warn', facts, 'heartbeats cannot be delivered: the cluster does not hear from this node');

@@ -1,6 +1,7 @@
 /** Declares the messages between the main thread and the engine. They are plain data, because they cross threads. */
 import type { Beat, OutlierMessage, ThreadPool, Vitals } from '@muster/contracts';
 import type { ClientTlsOptions } from '@muster/net';
+import { VIA_TAG } from '../lane/relay-address.js';
 import type { Frame } from '../runtime/frames.js';
 import type { PoolFacts } from '../strain/pool-watch.js';
 
@@ -98,12 +99,18 @@ export function wake(done: Int32Array): void {
 }
 
 export const TAGS_MAX = 32;
+const TAG_LENGTH_MAX = 256;
 
 export function tagsWith(tags: Beat['tags'], { rpcUrl, release }: MainFacts): Beat['tags'] {
-  const hasRoom = (given: Beat['tags']): boolean => Object.keys(given).length < TAGS_MAX;
   const versioned = release !== undefined && hasRoom(tags) ? { version: release, ...tags } : tags;
   return rpcUrl !== undefined && hasRoom(versioned) ? { ...versioned, 'rpc-url': rpcUrl } : versioned;
 }
+
+const hasRoom = (tags: Beat['tags']): boolean => Object.keys(tags).length < TAGS_MAX;
+
+/** Adds the gateway that relays a member's reports. */
+export const withVia = (tags: Beat['tags'], via: string | undefined): Beat['tags'] =>
+  via !== undefined && via.length <= TAG_LENGTH_MAX && hasRoom(tags) ? { ...tags, [VIA_TAG]: via } : tags;
 
 const withHolders = ({ size, waitMs }: ThreadPool, { strain }: MainFacts): ThreadPool => ({
   size,

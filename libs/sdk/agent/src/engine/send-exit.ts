@@ -1,8 +1,10 @@
 /** Reports to every coordinator how a process has ended, or that a job is still running. */
 import { withinMs } from '@muster/base';
 import type { ExitReport, RunReport } from '@muster/contracts';
-import { bearer, ClientTls, type ClientTlsOptions, exchange } from '@muster/net';
+import { ClientTls, type ClientTlsOptions, exchange } from '@muster/net';
 import { discover, type Seeds } from '../lane/discovery.js';
+import { relayIn } from '../lane/relay-address.js';
+import { withVia } from './messages.js';
 
 export interface ExitDelivery<Report = ExitReport | RunReport> {
   readonly report: Report;
@@ -33,12 +35,15 @@ const OTHERS_MS_MAX = 100;
 /** Sends the report, and never rejects. */
 export async function sendExit({ report, coordinators, seeds, token, tls }: ExitDelivery): Promise<void> {
   const isKnown = coordinators.length > 0 || seeds === undefined;
-  const urls = isKnown ? coordinators : (await discover(seeds, { token, tls, timeoutMs: ANSWER_MS_MAX })).urls;
+  const urls = isKnown
+    ? coordinators
+    : (await discover(seeds, { token, tls, timeoutMs: ANSWER_MS_MAX, isForOneRequest: true })).urls;
   const answers = urls.map(async (url) =>
     exchange(new URL('state' in report ? 'cluster/runs' : 'cluster/exits', url), {
       method: 'POST',
-      headers: { 'content-type': 'application/json', ...bearer(token) },
-      body: JSON.stringify(report),
+      headers: { 'content-type': 'application/json' },
+      token,
+      body: JSON.stringify(withWay(report, url)),
       tls: new ClientTls(tls).connect(),
       timeoutMs: ANSWER_MS_MAX,
       bytesMax: 4096,
@@ -46,6 +51,13 @@ export async function sendExit({ report, coordinators, seeds, token, tls }: Exit
   );
   await Promise.any(answers).catch(() => undefined);
   await withinMs(Promise.allSettled(answers), OTHERS_MS_MAX);
+}
+
+/** A run that goes on names the gateway that relays its report, so that an outage of that way is not taken for a kill. */
+function withWay(report: ExitDelivery['report'], url: string): ExitDelivery['report'] {
+  if (!('state' in report) || report.state !== 'running') return report;
+  const via = relayIn(url)?.gateway;
+  return via === undefined ? report : { ...report, tags: withVia(report.tags ?? {}, via) };
 }
 
 /** Reports now and every few seconds that this process still runs. Returns a function that ends the reports. */

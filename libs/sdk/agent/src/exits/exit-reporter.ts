@@ -7,7 +7,7 @@ import type { AgentOptions } from '../options/options.js';
 import { safely } from '../hooks/guards.js';
 import { ownEnvironment } from '../identity/environment.js';
 import { originIn } from '../identity/origin.js';
-import { seedsIn } from '../identity/preloaded.js';
+import { seedsOf } from '../identity/coordinator-source.js';
 
 export interface ExitingMember
   extends Pick<ExitReport, 'nodeId' | 'incarnation'>, Pick<Beat, 'tags'>, Pick<ExitDelivery, 'token'> {
@@ -25,7 +25,7 @@ function deliveryOf(
   if (isAtStart ? ending.code === 0 : state !== 'running') return null;
   const origin = { version: tags['version'], tags: originIn(tags) };
   const report = { ...identity, ...origin, service: options.service, isAtStart, ...ending };
-  return { report, coordinators: coordinators.urls, seeds: seedsIn(options), token, tls: options.tls };
+  return { report, coordinators: coordinators.urlsInUse, seeds: seedsOf(options), token, tls: options.tls };
 }
 
 /** Reports the exit of this very process. It blocks until the report is sent, because the process is exiting. */

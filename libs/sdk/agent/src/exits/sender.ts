@@ -6,14 +6,14 @@ import { safely } from '../hooks/guards.js';
 import { ownEnvironment } from '../identity/environment.js';
 import { defaultNodeId, incarnationAt } from '../identity/incarnation.js';
 import { originIn, originTagsOf } from '../identity/origin.js';
-import { seedsIn } from '../identity/preloaded.js';
+import { seedsOf } from '../identity/coordinator-source.js';
 import { versionOf } from '../identity/version.js';
 import { type AgentOptions, coordinatorUrl } from '../options/options.js';
 
 export type Sender = ExitDelivery<Pick<ExitReport, 'nodeId' | 'service' | 'incarnation' | 'version' | 'tags'>>;
 
 export function senderOf(options: AgentOptions, bootUnixMs = Date.now()): Sender {
-  const { service, coordinators, token, tls } = options;
+  const { service, coordinators = [], token, tls } = options;
   const version = versionOf(options);
   return {
     report: {
@@ -24,7 +24,7 @@ export function senderOf(options: AgentOptions, bootUnixMs = Date.now()): Sender
       tags: originIn({ ...originTagsOf(options, version), ...options.tags }),
     },
     coordinators: typeof coordinators === 'function' ? [] : coordinators.map(coordinatorUrl),
-    seeds: seedsIn(options),
+    seeds: seedsOf(options),
     token: (typeof token === 'function' ? token() : token)?.trim(),
     tls,
   };

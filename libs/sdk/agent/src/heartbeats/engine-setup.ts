@@ -16,7 +16,7 @@ export const fixedSetup = (
   probe: probeHostsOf(probe, httpUrl ?? rpcUrl ?? null),
   tls,
   kafkaPrefix:
-    heartbeat?.kafka && (typeof coordinators === 'function' || coordinators.length > 0)
+    heartbeat?.kafka && !(Array.isArray(coordinators) && coordinators.length === 0)
       ? (heartbeat.kafka.prefix ?? '')
       : undefined,
   vitalsOf,

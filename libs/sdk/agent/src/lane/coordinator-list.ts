@@ -5,6 +5,7 @@
 import { type Timer, type Timers, timersIn, withinMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
 import { coordinatorUrl, type CoordinatorSource } from '../options/options.js';
+import { isRelayed } from './relay-address.js';
 
 export interface CoordinatorListOptions {
   readonly source: CoordinatorSource;
@@ -13,6 +14,8 @@ export interface CoordinatorListOptions {
    * moved.
    */
   readonly isShort: () => boolean;
+  /** Returns true while the coordinators are known to be reachable without a relay. Default: that is unknown. */
+  readonly isDirect?: () => boolean;
   readonly onChange: (urls: readonly string[]) => void;
   readonly logger: Pick<Logger, 'warn'>;
 }
@@ -35,6 +38,8 @@ export class CoordinatorList {
   private queriedMs = 0;
   private isClosed = false;
   private isReported = false;
+  /** A new list with only relays is looked up once more soon, because a starting process may have been too busy. */
+  private isDoubted = false;
 
   /** Throws if a fixed list contains an invalid address. */
   constructor(private readonly options: CoordinatorListOptions) {
@@ -46,6 +51,12 @@ export class CoordinatorList {
   /** Returns the base URLs of the coordinators. Each URL ends with a slash. */
   get urls(): readonly string[] {
     return this.current;
+  }
+
+  /** Returns the base URLs for single requests. Relays are left out while they are not needed. */
+  get urlsInUse(): readonly string[] {
+    const direct = this.current.filter((url) => !isRelayed(url));
+    return direct.length > 0 && this.options.isDirect?.() === true ? direct : this.current;
   }
 
   /** Starts polling. Resolves once the first list has arrived, or after `FIRST_MS_MAX` without a list. */
@@ -62,6 +73,7 @@ export class CoordinatorList {
 
   private async ask(source: () => Promise<readonly string[]>): Promise<void> {
     this.queriedMs = this.timers.nowMs();
+    this.isDoubted = false;
     const answer = await withinMs(listOrError(source), ANSWER_MS_MAX, { holdsProcess: false, timers: this.timers });
     if (this.isClosed) return;
     if (answer instanceof Error) this.report(answer);
@@ -73,7 +85,7 @@ export class CoordinatorList {
     const poll = (): void => {
       const isDue =
         this.timers.nowMs() - this.queriedMs >= ASK_MS || this.current.length === 0 || this.options.isShort();
-      if (isDue) void this.ask(source);
+      if (isDue || this.isDoubted) void this.ask(source);
       else this.askLater(source);
     };
     this.timer = this.timers.wakeAfter(ASK_MS_SHORT * (0.75 + Math.random() / 2), poll, { holdsProcess: false });
@@ -90,6 +102,7 @@ export class CoordinatorList {
     }
     if (urls.length === 0 || urls.join('\n') === this.current.join('\n')) return;
     this.current = urls;
+    this.isDoubted = urls.every(isRelayed);
     this.options.onChange(urls);
   }
 

@@ -1,12 +1,15 @@
 /**
  * Keeps the direct lane to one coordinator. A lane is an open connection on which each heartbeat is answered. The lane
  * closes its connection when answers stop, and reconnects with back-off, independently of other lanes.
+ * If its address is that of a relay, requests take the place of the connection.
  */
 import type { Timer, Timers } from '@muster/base';
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
-import { memberLookup, type TlsConnectOptions } from '@muster/net';
+import { Connections, memberLookup, type TlsConnectOptions } from '@muster/net';
 import { LaneBackOff } from './lane-back-off.js';
-import { type ConnectionOptions, LaneConnection } from './lane-connection.js';
+import { type Connection, type ConnectionOptions, LaneConnection } from './lane-connection.js';
+import { type Relay, relayIn } from './relay-address.js';
+import { RelayedConnection } from './relayed-connection.js';
 
 export interface DirectLaneOptions {
   /** This is the coordinator's base URL, which ends with a slash. */
@@ -45,10 +48,18 @@ export interface LaneListener {
 const UNACKNOWLEDGED_MAX = 8;
 /** A lane counts as dead if a heartbeat stays unanswered for this long. */
 const SILENT_MS_MAX = 1500;
+/** A relayed lane is opened if a heartbeat stays unanswered for this long, so that the next one meets its deadline. */
+const OVERDUE_MS = 600;
 /** A coordinator may ask its agents to spread their reconnections over at most this time. */
 const SPREAD_MS_MAX = 30_000;
+/** Spare relayed lanes spread their attempts over this time, so that a lost coordinator does not flood the gateways. */
+const RELAY_SPREAD_MS = 5000;
+/** A relayed lane keeps an idle connection this long, which is less than proxies do. */
+const RELAY_IDLE_MS_MAX = 10_000;
 
 export class DirectLane {
+  /** This is null unless a gateway relays the lane. */
+  readonly relay: Relay | null;
   /** Names the coordinator that last answered on this lane. It is null before the first answer. */
   coordinatorId: string | null = null;
   /** This is true once a connection attempt has succeeded or failed. */
@@ -57,8 +68,11 @@ export class DirectLane {
   wantsCompactBeats = false;
   coordinatorCount: number | null = null;
   kafkaPrefix: Welcome['kafkaPrefix'];
-  private readonly backOff = new LaneBackOff();
-  private connection: LaneConnection | null = null;
+  /** This is true while an answer is overdue, unless the coordinator has so many agents that it may just be busy. */
+  isOverdue = false;
+  private backOff = new LaneBackOff();
+  private connections: Connections | undefined;
+  private connection: Connection | null = null;
   /** Holds the time at which the lane opened, and is null while the lane is not open. */
   private openedMs: number | null = null;
   private ackMs = 0;
@@ -73,7 +87,9 @@ export class DirectLane {
   private isRefusalReported = false;
   private latestFault = 'it was not opened yet';
 
-  constructor(private readonly options: DirectLaneOptions) {}
+  constructor(private readonly options: DirectLaneOptions) {
+    this.relay = relayIn(options.url);
+  }
 
   get isOpen(): boolean {
     return this.openedMs !== null;
@@ -102,7 +118,17 @@ export class DirectLane {
   open(): void {
     if (!this.isResting) return;
     this.isResting = false;
+    // A relayed lane takes over from a direct one, which must not wait for failures of long ago.
+    if (this.relay !== null) this.backOff = new LaneBackOff();
     this.dial();
+  }
+
+  /** Makes the next attempt now, because the coordinator is known to run. */
+  retryNow(): void {
+    if (this.isResting || this.connection !== null) return;
+    this.retry?.cancel();
+    this.isSpreading = false;
+    this.connection = this.connect();
   }
 
   /** Sends a heartbeat. Returns false if the lane is not open, or too much is unanswered or unsent. */
@@ -128,8 +154,9 @@ export class DirectLane {
    */
   poll(nowMs: number, lateMs: number): void {
     const oldestMs = this.unacknowledged.values().next().value;
-    if (oldestMs !== undefined && nowMs - lateMs - oldestMs > SILENT_MS_MAX)
-      this.connection?.close(`no answer within ${SILENT_MS_MAX} ms`);
+    const silentMs = oldestMs === undefined ? 0 : nowMs - lateMs - oldestMs;
+    this.isOverdue = silentMs > OVERDUE_MS && this.spreadMs === 0;
+    if (silentMs > SILENT_MS_MAX) this.connection?.close(`no answer within ${SILENT_MS_MAX} ms`);
   }
 
   get isAnswerOwed(): boolean {
@@ -152,17 +179,18 @@ export class DirectLane {
 
   private dial(): void {
     this.retry?.cancel();
-    this.isSpreading = this.spreadMs > 0 && this.options.isSpare();
-    const delayMs = this.backOff.delayMs(Math.random()) + (this.isSpreading ? Math.random() * this.spreadMs : 0);
+    const spreadMs = Math.max(this.spreadMs, this.relay === null ? 0 : RELAY_SPREAD_MS);
+    this.isSpreading = spreadMs > 0 && this.options.isSpare();
+    const delayMs = this.backOff.delayMs(Math.random()) + (this.isSpreading ? Math.random() * spreadMs : 0);
     this.retry = this.options.timers.wakeAfter(delayMs, () => {
       this.isSpreading = false;
       this.connection = this.connect();
     });
   }
 
-  private connect(): LaneConnection {
+  private connect(): Connection {
     const { url, wire, hello, token, tls, timers, listener } = this.options;
-    return new LaneConnection({
+    const options: ConnectionOptions = {
       url,
       wire,
       timers,
@@ -175,7 +203,9 @@ export class DirectLane {
       onUnread: () => listener.unread(),
       onRefused: (reason) => this.refused(reason),
       onEnd: (reason) => this.ended(reason),
-    });
+    };
+    if (this.relay === null) return new LaneConnection(options);
+    return new RelayedConnection(options, (this.connections ??= new Connections(RELAY_IDLE_MS_MAX)));
   }
 
   private take(message: CoordinatorMessage): void {
@@ -219,6 +249,7 @@ export class DirectLane {
     this.backOff.ended(this.openedMs === null ? 0 : this.options.timers.nowMs() - this.openedMs);
     this.connection = null;
     this.openedMs = null;
+    this.isOverdue = false;
     this.unacknowledged.clear();
     this.latestFault = reason;
     this.hasTried = true;

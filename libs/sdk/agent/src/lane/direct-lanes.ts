@@ -2,6 +2,8 @@
  * Keeps a node's direct lanes, one to each coordinator, so that each coordinator has its own observations and can take
  * the lead at once. A heartbeat is sent on all open lanes, and counts as delivered when one coordinator accepts it.
  *
+ * A relayed lane stands by for each direct one, and is in use while no direct lane to its coordinator answers.
+ *
  * Queues are bounded: a lane holds a few unanswered heartbeats, and while no lane has room, only the newest heartbeat
  * waits.
  */
@@ -12,6 +14,7 @@ import type { SharedCounters } from '../runtime/shared-counters.js';
 import { DirectLane, type LaneListener, type Welcome } from './direct-lane.js';
 import { chosenCoordinators, LANES_MAX } from './lane-choice.js';
 import type { ConnectionOptions } from './lane-connection.js';
+import { isRelayed } from './relay-address.js';
 
 export interface DirectLanesOptions {
   readonly nodeId: string;
@@ -47,6 +50,8 @@ export interface DirectLanesOptions {
   /** This is called with the newest drain state, possibly several times with the same state. */
   readonly onDrain: (isDraining: boolean, reason: string) => void;
   readonly onOutlier: (message: OutlierMessage) => void;
+  /** This is called when `via` changes. */
+  readonly onVia?: (via: string | undefined) => void;
 }
 
 /** A heartbeat that waits for a lane is dropped after this time or after two intervals, whichever is longer. */
@@ -60,9 +65,14 @@ interface Underway {
   rejection: BeatResult | null;
 }
 
+const isAnswering = ({ isOpen, isOverdue }: DirectLane): boolean => isOpen && !isOverdue;
+const isOnStandby = ({ relay, isAtRest }: DirectLane): boolean => relay !== null && isAtRest;
+
 export class DirectLanes implements LaneListener {
   /** Maps each coordinator's URL to its lane. */
   private readonly lanes = new Map<string, DirectLane>();
+  /** Names the gateway through which a coordinator without a direct lane is reached. It keeps its value while no lane is open. */
+  via: string | undefined;
   private chosen: readonly string[] = [];
   private readonly underway = new Map<number, Underway>();
   private waiting: Beat | null = null;
@@ -92,7 +102,7 @@ export class DirectLanes implements LaneListener {
 
   /** True once every lane has connected or failed. */
   get haveAllTried(): boolean {
-    return [...this.lanes.values()].every(({ hasTried }) => hasTried);
+    return [...this.lanes.values()].every((lane) => lane.hasTried || isOnStandby(lane));
   }
 
   /** True while some lane is still making its first attempt to connect. */
@@ -103,7 +113,8 @@ export class DirectLanes implements LaneListener {
   /** Returns the reasons why the closed lanes are closed, in one text. */
   get fault(): string {
     if (this.lanes.size === 0) return 'no coordinator is known';
-    return [...this.lanes.values()].flatMap(({ isOpen, fault }) => (isOpen ? [] : [fault])).join('; ');
+    const closed = [...this.lanes.values()].filter((lane) => !lane.isOpen && !isOnStandby(lane));
+    return [...new Set(closed.map(({ fault }) => fault))].join('; ');
   }
 
   /** Returns the time of the last answer on the open lane that has been silent the longest. */
@@ -113,17 +124,22 @@ export class DirectLanes implements LaneListener {
 
   open(): void {
     this.isOpened = true;
-    for (const lane of this.lanes.values()) lane.open();
+    for (const lane of this.directLanes) lane.open();
+    this.useRelays();
     this.emitCounts();
   }
 
   /** Sets the coordinator list. A lane to an unlisted coordinator is kept while it is open and there is room. */
   keepTo(urls: readonly string[]): void {
     if (this.isClosed) return;
-    this.chosen = chosenCoordinators(this.options.nodeId, urls);
+    const direct = chosenCoordinators(
+      this.options.nodeId,
+      urls.filter((url) => !isRelayed(url)),
+    );
+    this.chosen = [...direct, ...chosenCoordinators(this.options.nodeId, urls.filter(isRelayed))];
     const added = this.chosen.filter((url) => !this.lanes.has(url));
     const unlisted = [...this.lanes].filter(([url]) => !this.chosen.includes(url));
-    const room = LANES_MAX - this.chosen.length;
+    const room = LANES_MAX - direct.length;
     const kept = unlisted.filter(([, lane]) => lane.isOpen).slice(0, room);
     for (const [url, lane] of unlisted) if (!kept.some(([other]) => other === url)) this.letGo(url, lane);
     for (const url of added) {
@@ -134,12 +150,14 @@ export class DirectLanes implements LaneListener {
         token: () => this.options.token?.(),
         tls: () => this.options.tls?.() ?? {},
         timers: this.options.timers,
-        isSpare: () => this.isOpen && this.options.isOnBus?.() === true,
+        isSpare: () =>
+          isRelayed(url) ? this.directLanes.some(isAnswering) : this.isOpen && this.options.isOnBus?.() === true,
         listener: this,
       });
       this.lanes.set(url, lane);
-      if (this.isOpened) lane.open();
+      if (this.isOpened && lane.relay === null) lane.open();
     }
+    this.useRelays();
     this.emitCounts();
   }
 
@@ -164,7 +182,13 @@ export class DirectLanes implements LaneListener {
 
   /** Closes open lanes that get no answers; see `DirectLane.poll`. */
   poll(nowMs: number, lateMs: number): void {
-    for (const lane of this.lanes.values()) lane.poll(nowMs, lateMs);
+    let hasChanged = false;
+    for (const lane of this.lanes.values()) {
+      const wasOverdue = lane.isOverdue;
+      lane.poll(nowMs, lateMs);
+      hasChanged ||= lane.isOverdue !== wasOverdue;
+    }
+    if (hasChanged) this.useRelays();
   }
 
   get isAnswerOwed(): boolean {
@@ -178,6 +202,8 @@ export class DirectLanes implements LaneListener {
 
   welcomed(lane: DirectLane, { knownIncarnation, isGone = false }: Welcome, isAgain: boolean): void {
     if (!isAgain) this.opened(lane);
+    this.useRelays();
+    this.noteVia();
     this.emitCounts();
     if (lane.coordinatorId !== null && !lane.isAtRest)
       this.options.onKnown(knownIncarnation, lane.coordinatorId, isGone);
@@ -224,6 +250,8 @@ export class DirectLanes implements LaneListener {
     this.keepNewestOf(lane);
     if (!lane.isAtRest) this.wakeTwinsOf(lane);
     for (const [url, other] of this.lanes) if (other === lane && !this.chosen.includes(url)) this.letGo(url, lane);
+    this.useRelays();
+    this.noteVia();
     this.options.onTried();
     if (this.isOpen) this.sendWaiting();
   }
@@ -235,6 +263,10 @@ export class DirectLanes implements LaneListener {
   private opened(lane: DirectLane): void {
     this.options.shared.add('laneOpens');
     if (lane.coordinatorId === this.options.nodeId) lane.rest('it leads to this node itself');
+    if (lane.relay !== null) {
+      for (const direct of this.directLanes) if (direct.coordinatorId === lane.coordinatorId) direct.retryNow();
+      return;
+    }
     // The older lane to the same coordinator is suspended, because a coordinator with two addresses keeps only the
     // newer lane.
     for (const other of this.openLanes)
@@ -244,8 +276,31 @@ export class DirectLanes implements LaneListener {
 
   /** Reopens the lanes that were suspended because they lead to the same coordinator as the given lane. */
   private wakeTwinsOf(lane: DirectLane): void {
-    for (const other of this.lanes.values())
+    if (lane.relay !== null) return;
+    for (const other of this.directLanes)
       if (other !== lane && other.isAtRest && other.coordinatorId === lane.coordinatorId && this.isOpened) other.open();
+  }
+
+  /** Opens the relayed lanes that are needed, and suspends the others. A direct lane gets its first attempt before. */
+  private useRelays(): void {
+    if (!this.isOpened || this.isClosed) return;
+    const isFirstAttempt = this.directLanes.some(({ hasTried, isAtRest }) => !hasTried && !isAtRest);
+    for (const lane of this.lanes.values()) {
+      if (lane.relay === null) continue;
+      const others = this.openLanes.filter((other) => other !== lane && isAnswering(other));
+      const isReached = others.some(({ coordinatorId }) => coordinatorId === lane.relay?.coordinatorId);
+      if (isReached || others.length >= LANES_MAX) lane.rest('its coordinator is reached otherwise');
+      else if (!isFirstAttempt) lane.open();
+    }
+    this.emitCounts();
+  }
+
+  private noteVia(): void {
+    const direct = this.directLanes.flatMap(({ isOpen, coordinatorId }) => (isOpen ? [coordinatorId] : []));
+    const via = this.openLanes.find(({ coordinatorId }) => !direct.includes(coordinatorId))?.relay?.gateway;
+    if (!this.isOpen || via === this.via) return;
+    this.via = via;
+    this.options.onVia?.(via);
   }
 
   private letGo(url: string, lane: DirectLane): void {
@@ -299,8 +354,13 @@ export class DirectLanes implements LaneListener {
     // The last answer holds while no lane is open, because Kafka is then the only way to the coordinators.
     if (kafkaPrefix === undefined || open.length > 0)
       this.options.shared.set('kafkaAllowed', kafkaPrefix === undefined || open.some(isRead) ? 1 : 0);
+    this.options.shared.set('isDirect', open.length > 0 && open.every(({ relay }) => relay === null) ? 1 : 0);
     this.options.shared.set('lanesOpen', open.length);
     this.options.shared.set('lanesWanted', [...this.lanes.values()].filter(({ isAtRest }) => !isAtRest).length);
+  }
+
+  private get directLanes(): readonly DirectLane[] {
+    return [...this.lanes.values()].filter(({ relay }) => relay === null);
   }
 
   private get openLanes(): readonly DirectLane[] {

@@ -1,8 +1,22 @@
-/** Finds all coordinators from the address of any gateway or coordinator. */
+/**
+ * Finds all coordinators from the address of any gateway or coordinator. Where a gateway offers to relay, the result has
+ * its relays, after those coordinators that have proven to be reachable without it.
+ */
 import { jsonIn, messageOf } from '@muster/base';
-import { bearer, ClientTls, type ClientTlsOptions, coordinatorAddresses, exchange, isLoopback } from '@muster/net';
+import {
+  ClientTls,
+  type ClientTlsOptions,
+  coordinatorAddresses,
+  exchange,
+  isLoopback,
+  noWeakerThan,
+  pinOf,
+  withHttps,
+} from '@muster/net';
 import { fieldsOf } from '../hooks/guards.js';
+import { findProven, type Named } from './address-proof.js';
 import { WHY_LOCAL_ONLY } from './lane-connection.js';
+import { relayAddress } from './relay-address.js';
 
 export interface Seeds {
   /** Discovery starts from these base URLs, which may begin with `dns+`. */
@@ -16,6 +30,10 @@ export interface DiscoveryOptions {
   readonly tls: ClientTlsOptions | undefined;
   readonly timeoutMs: number;
   readonly holdsProcess?: boolean;
+  /** These addresses have been found before, and need no new proof. */
+  readonly proven?: readonly string[];
+  /** If this is true, relays are enough, because a search for a shorter way would take longer than it saves. */
+  readonly isForOneRequest?: boolean;
 }
 
 export interface Discovered {
@@ -26,6 +44,13 @@ export interface Discovered {
 
 /** A repeated search ends after this long, because an open attempt to connect delays the process's exit. */
 const SEARCH_MS_MAX = 1000;
+
+/**
+ * A coordinator gets this long to accept a connection, or twice the time that its gateway has needed. A firewall may drop
+ * the attempt, and then the start of the agent waits for it.
+ */
+const CONNECT_MS_MIN = 200;
+const NO_RELAY = 'One port is enough for a server that has tokens, and is newer than 2.0';
 
 const withSlash = (url: string): string => url.replace(/\/*$/, '/');
 
@@ -53,13 +78,16 @@ export function followSeeds(
   onLookup?: (fault: string | null) => void,
 ): () => Promise<readonly string[]> {
   let wasFound = false;
+  let proven: readonly string[] = [];
   return async () => {
     const { urls, fault } = await discover(seeds, {
       token: token(),
       tls,
       timeoutMs: SEARCH_MS_MAX,
       holdsProcess: false,
+      proven,
     });
+    if (fault === null) proven = urls;
     wasFound ||= fault === null;
     onLookup?.(wasFound ? null : fault);
     // A failed later search returns an empty list, on which the agent keeps its coordinators and their lanes.
@@ -67,45 +95,56 @@ export function followSeeds(
   };
 }
 
-async function ask(seed: string, { token, tls, ...limits }: DiscoveryOptions): Promise<readonly string[]> {
-  const request = { ...limits, headers: bearer(token), tls: new ClientTls(tls).connect(), bytesMax: 65_536 };
+async function ask(seed: string, options: DiscoveryOptions): Promise<readonly string[]> {
+  const { token, tls, timeoutMs, holdsProcess = true } = options;
+  const request = { timeoutMs, holdsProcess, token, tls: new ClientTls(tls).connect(), bytesMax: 65_536 };
+  const askedMs = performance.now();
   const { status, text } = await exchange(new URL('cluster/coordinators', seed), request);
   const body = jsonIn(text);
   const named = coordinatorsIn(seed, status, body);
-  const [only = seed] = named;
-  if (named.length !== 1 || only === seed) return named;
-  if (fieldsOf(body).sharesHost === true) return [await besideGateway(seed, only, request)];
+  const { relays, sharesHost } = fieldsOf(body);
+  const candidatesOf = ({ url }: Named): string[] => (sharesHost === true ? besideGateway(seed, url) : [url]);
+  if (relays === true) {
+    const gateway = (pinOf(token) ?? tls?.pin) === undefined ? seed : withHttps(seed);
+    const relayed = named.map(({ nodeId }) => relayAddress(gateway, nodeId));
+    if (options.isForOneRequest === true) return relayed;
+    const connectMs = Math.max(CONNECT_MS_MIN, 2 * (performance.now() - askedMs));
+    const direct = named.map(
+      async (coordinator) =>
+        candidatesOf(coordinator).find((url) => options.proven?.includes(url)) ??
+        (await findProven(coordinator, candidatesOf(coordinator), { ...request, connectMs })) ??
+        [],
+    );
+    return [...(await Promise.all(direct)).flat(), ...relayed];
+  }
+  const [only] = named;
+  if (only === undefined || named.length > 1 || only.url === seed) return named.map(({ url }) => url);
+  if (sharesHost === true) {
+    const [beside = only.url, ...others] = candidatesOf(only);
+    const found = others.length === 0 ? beside : await findProven(only, [beside, ...others], request);
+    if (found !== undefined) return [found];
+    throw new Error(
+      `its coordinator is not at ${new URL(beside).origin}: open that port too, under the same number. ${NO_RELAY}`,
+    );
+  }
   // A seed that is the only coordinator is kept, because behind a published port it announces its container's inner
   // address.
   const isCoordinator = (await exchange(new URL('cluster/incarnations/any', seed), request)).status === 200;
-  return isCoordinator ? [seed] : named;
+  return [isCoordinator ? seed : only.url];
 }
 
 /**
- * Finds the address of a coordinator that shares the host of the gateway `seed`. Our own name for that host is tried
- * first, because the announced name may be known only inside a container, and changes with the container.
+ * Lists where a coordinator may be that shares the host of the gateway `seed`. Our own name for that host comes first,
+ * because the announced name may be known only inside a container, and changes with the container.
  */
-async function besideGateway(
-  seed: string,
-  announced: string,
-  request: Parameters<typeof exchange>[1],
-): Promise<string> {
+function besideGateway(seed: string, announced: string): string[] {
   const beside = new URL(announced);
   beside.hostname = new URL(seed).hostname;
-  if (beside.href === announced) return announced;
-  const isAt = async (url: string): Promise<boolean> => {
-    // The first request has no token, because another program may own the port. The second rules out another cluster.
-    const live = await exchange(new URL('health/live', url), { ...request, headers: {} });
-    if (typeof fieldsOf(jsonIn(live.text)).nodeId !== 'string') return false;
-    const { status, text } = await exchange(new URL('cluster/coordinators', url), request);
-    return coordinatorsIn(url, status, jsonIn(text)).includes(announced);
-  };
-  for (const url of [beside.href, announced]) if (await isAt(url).catch(() => false)) return url;
-  throw new Error(`its coordinator is not at ${beside.origin}: open that port too, under the same number`);
+  return [...new Set([beside.href, announced])];
 }
 
 /** Reads the answer of `seed` to `GET /cluster/coordinators`. Throws errors that tell the user what to change. */
-export function coordinatorsIn(seed: string, status: number, body: unknown): string[] {
+export function coordinatorsIn(seed: string, status: number, body: unknown): Named[] {
   if (status === 401) throw new Error('it wants a token that it knows (401): set MUSTER_TOKEN');
   const { code } = fieldsOf(body);
   if (code === 'LOCAL_ONLY') throw new Error(WHY_LOCAL_ONLY);
@@ -123,10 +162,10 @@ export function coordinatorsIn(seed: string, status: number, body: unknown): str
   // names.
   if (coordinators.length > 0 && servedBy === null) throw new Error('it reaches no coordinator');
   return coordinators.flatMap((coordinator) => {
-    const httpUrl = String(fieldsOf(coordinator).httpUrl);
-    if (!URL.canParse(httpUrl)) return [];
-    const url = new URL(httpUrl);
+    const { nodeId, httpUrl } = fieldsOf(coordinator);
+    if (typeof httpUrl !== 'string' || !URL.canParse(httpUrl)) return [];
+    const url = new URL(noWeakerThan(seed, httpUrl));
     if (isLoopback(url.hostname) && !isLoopback(hostname)) url.hostname = hostname;
-    return [withSlash(url.href)];
+    return [{ nodeId: String(nodeId), announced: httpUrl, url: withSlash(url.href) }];
   });
 }

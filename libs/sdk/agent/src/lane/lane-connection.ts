@@ -7,7 +7,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { LookupFunction, Socket } from 'node:net';
 import { systemTimers, type Timer, type Timers } from '@muster/base';
 import type { AgentMessage, CoordinatorMessage } from '@muster/contracts';
-import { LineSplitter, requestOf, type TlsConnectOptions, tlsFault } from '@muster/net';
+import { LineSplitter, sendRequest, type TlsConnectOptions, tlsFault } from '@muster/net';
 import { readCoordinatorMessage } from './read-message.js';
 
 export interface ConnectionOptions {
@@ -33,10 +33,17 @@ export interface ConnectionOptions {
   readonly onEnd: (reason: string) => void;
 }
 
+/** A lane runs on a `LaneConnection`, or on a `RelayedConnection`. */
+export interface Connection {
+  /** Sends a message. Returns false if the connection is not open, or if the coordinator is not reading. */
+  send(message: AgentMessage): boolean;
+  close(reason: string): void;
+}
+
 /** The welcome must arrive within this time after connecting starts. */
-const OPEN_MS_MAX = 2000;
+export const OPEN_MS_MAX = 2000;
 /** Nothing is sent while more than this many bytes wait in the socket, because the coordinator is then not reading. */
-const UNSENT_BYTES_MAX = 64 * 1024;
+export const UNSENT_BYTES_MAX = 64 * 1024;
 const KEEP_ALIVE_MS = 5000;
 /** A coordinator's 403 has this status text if the client certificate is missing or invalid. */
 const CERTIFICATE_REQUIRED = 'Certificate Required';
@@ -47,7 +54,10 @@ export const WHY_LOCAL_ONLY =
 /** A token is sent only if it has just these characters, because Node throws on any other character in a header. */
 const SENDABLE = /^[\t\x20-\x7e\x80-\xff]*$/;
 
-export class LaneConnection {
+export const sendable = (token: string | undefined): string | undefined =>
+  token !== undefined && SENDABLE.test(token) ? token : undefined;
+
+export class LaneConnection implements Connection {
   private socket: Socket | null = null;
   private readonly request: ClientRequest;
   private openLimit: Timer;
@@ -57,24 +67,18 @@ export class LaneConnection {
   constructor(private readonly options: ConnectionOptions) {
     const { url, wire, token, tls, lookup, timers = systemTimers } = options;
     const target = new URL(wire.path.slice(1), url);
-    this.request = requestOf(target.protocol)(target, {
-      ...tls,
+    this.request = sendRequest(target, {
+      token: sendable(token),
+      tls,
       ...(lookup && { lookup }),
-      agent: false,
-      headers: {
-        connection: 'Upgrade',
-        upgrade: wire.protocol,
-        ...(token === undefined || !SENDABLE.test(token) ? {} : { authorization: `Bearer ${token}` }),
-      },
+      headers: { connection: 'Upgrade', upgrade: wire.protocol },
     });
     this.openLimit = timers.wakeAfter(OPEN_MS_MAX, () => this.overdue(timers));
     this.request.on('error', (error) => this.failed(error));
     this.request.on('response', (response) => this.refused(response));
     this.request.on('upgrade', (response, socket, head) => this.opened(response, socket as Socket, head));
-    this.request.end();
   }
 
-  /** Sends a message. Returns false if the connection is not open, or if the coordinator is not reading. */
   send(message: AgentMessage): boolean {
     const { socket } = this;
     if (socket === null || this.hasEnded || socket.writableLength > UNSENT_BYTES_MAX) return false;
@@ -147,6 +151,12 @@ export class LaneConnection {
   }
 }
 
+export function whyTokenFails(token: string | undefined): string {
+  if (token !== sendable(token))
+    return 'the token contains a line break or another character that HTTP does not allow (401)';
+  return `it wants a token with the role agent, and ${token === undefined ? 'none is set' : 'does not know ours'} (401)`;
+}
+
 /** Returns what the user has to change, or null for an answer that may be temporary, such as 503. */
 function whyRefused({ statusCode, statusMessage }: IncomingMessage, token: string | undefined): string | null {
   switch (statusCode ?? 0) {
@@ -154,9 +164,7 @@ function whyRefused({ statusCode, statusMessage }: IncomingMessage, token: strin
     case 404:
       return `this address takes no agents (${statusCode}): list the coordinators themselves (port 8081 by default), not a gateway or proxy`;
     case 401:
-      if (token !== undefined && !SENDABLE.test(token))
-        return 'the token contains a line break or another character that HTTP does not allow (401)';
-      return `it wants a token with the role agent, and ${token === undefined ? 'none is set' : 'does not know ours'} (401)`;
+      return whyTokenFails(token);
     case 403:
       if (statusMessage === LOCAL_ONLY) return WHY_LOCAL_ONLY;
       return statusMessage === CERTIFICATE_REQUIRED

@@ -4,6 +4,7 @@
  * The parser is written by hand for the fields that an agent uses, because the contract schemas would double the
  * worker's memory. A test checks that the parser and the schemas agree.
  */
+import { jsonIn } from '@muster/base';
 import type { BeatResult, CoordinatorMessage, ProbeTarget } from '@muster/contracts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -16,9 +17,11 @@ const TIME_LIMIT_MS_MIN = 10;
 const TIME_LIMIT_MS_MAX = 10_000;
 const OUTLIER_MS_MAX = 10_000;
 
-export function readCoordinatorMessage(line: string): CoordinatorMessage | null {
-  const from = fieldsOf(line);
-  if (from === null) return null;
+export const readCoordinatorMessage = (line: string): CoordinatorMessage | null => coordinatorMessageIn(jsonIn(line));
+
+export function coordinatorMessageIn(json: unknown): CoordinatorMessage | null {
+  const from = asFields(json);
+  if (from?.['v'] !== 1) return null;
   const { kind } = from;
   if (kind === 'welcome') return welcome(from);
   if (kind === 'heard') return readAck(from);
@@ -93,15 +96,6 @@ function drain({ isDraining, reason, index }: Fields): CoordinatorMessage | null
 function outlier({ isEjected, forMs }: Fields): CoordinatorMessage | null {
   if (typeof isEjected !== 'boolean' || !isCount(forMs, 0) || forMs > OUTLIER_MS_MAX) return null;
   return { v: 1, kind: 'outlier', isEjected, forMs };
-}
-
-function fieldsOf(line: string): Fields | null {
-  try {
-    const fields = asFields(JSON.parse(line));
-    return fields?.['v'] === 1 ? fields : null;
-  } catch {
-    return null;
-  }
 }
 
 const asFields = (value: unknown): Fields | null =>

@@ -40,6 +40,7 @@ export interface MemberParts {
 }
 
 export interface MemberAgentOptions extends AgentOptions {
+  readonly coordinators: CoordinatorSource;
   readonly logger: Logger;
 }
 

@@ -48,9 +48,14 @@ export interface AgentOptions {
   /**
    * Lists the base URLs of all coordinators, or is a function that returns them. The function is called at the start,
    * every 15 s, and every 2 s while a coordinator cannot be reached. A node keeps a lane to up to 5 coordinators. The
-   * list may be empty if there is a bus.
+   * list may be empty if there is a bus. It is required unless `url` is given.
    */
-  readonly coordinators: CoordinatorSource;
+  readonly coordinators?: CoordinatorSource | undefined;
+  /**
+   * This is the address of any gateway or coordinator, as in `MUSTER_URL`. It is used if `coordinators` is absent. The
+   * agent finds the coordinators from there, and reports through that address if it cannot connect to them.
+   */
+  readonly url?: string | undefined;
   /**
    * The agent shows this token, which needs the role `agent`, to coordinators that require one for a direct lane. A
    * function is called at every heartbeat, so that the token can be renewed. Default: none. Unlike the preload, `Agent`

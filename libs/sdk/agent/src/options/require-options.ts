@@ -34,8 +34,10 @@ const RULES: Readonly<Record<keyof AgentOptions, Rule>> = {
   service: [isText, "say what this node serves, such as 'billing'"],
   coordinators: [
     (value) => Array.isArray(value) || isFunction(value),
-    `list the addresses of all of them, such as ${EXAMPLE}`,
+    `list the addresses of all of them, such as ${EXAMPLE}, or set url to the address of a gateway`,
   ],
+  // A whole configuration that is passed in may have a setting of this name, so it is checked only when it is used.
+  url: [() => true, "write it as 'https://muster.example.com'"],
   nodeId: [isText, "give it a string, such as 'billing-1'"],
   zone: [isText, "give it a string, such as 'zone-a'"],
   tags: [isFields, "give it an object of strings, such as { version: '1.4' }"],
@@ -64,8 +66,7 @@ const RULES: Readonly<Record<keyof AgentOptions, Rule>> = {
   onDrain: [isFunction, 'give it a function'],
 };
 /** These options of a client cause no warning, because one object may configure both an agent and a client. */
-const OF_A_CLIENT = new Set(['url', 'timeoutMs', 'waitMs']);
-const REQUIRED = new Set(['service', 'coordinators']);
+const OF_A_CLIENT = new Set(['timeoutMs', 'waitMs']);
 /** Error messages never show the values of these options, because they may hold secrets. */
 const SECRET = new Set(['token', 'tls', 'bus']);
 
@@ -77,9 +78,11 @@ export function requireOptions(options: unknown): asserts options is AgentOption
   if (!isFields(options)) throw new Error(`an agent needs options: { service: 'billing', coordinators: ${EXAMPLE} }`);
   for (const [name, [fits, remedy]] of Object.entries(RULES)) {
     const value = options[name];
-    const misspelt = name in options ? undefined : Object.keys(options).find((key) => stemOf(key) === stemOf(name));
+    const misspelt =
+      name in options || name === 'url' ? undefined : Object.keys(options).find((key) => stemOf(key) === stemOf(name));
     if (misspelt !== undefined) throw new Error(`the agent has no option ${misspelt}: write ${name}`);
-    const isLeftOut = value === undefined && !REQUIRED.has(name);
+    const isRequired = name === 'service' || (name === 'coordinators' && !isText(options['url']));
+    const isLeftOut = value === undefined && !isRequired;
     if (!isLeftOut && !fits(value)) throw new Error(`${name} is ${describe(name, value)}: ${remedy}`);
   }
   const port = isFields(options['probe']) ? (options['probe']['port'] ?? 0) : 0;
@@ -91,7 +94,7 @@ export function requireDestination(options: AgentOptions): void {
   if (
     (options.bus ?? kafkaOf(options)) === null &&
     typeof options.coordinators !== 'function' &&
-    options.coordinators.length === 0
+    options.coordinators?.length === 0
   )
     throw new Error(
       'an agent needs a bus or at least one coordinator: list them in the option coordinators (setting cluster.coordinators)',

@@ -40,6 +40,8 @@ export class Member {
   readonly agent: Agent;
   /** Holds the cluster's warning that this service also has members of another environment or program. */
   mixture: string | undefined;
+  /** Names the gateway that relays this member's lanes, if one does. */
+  via: string | undefined;
   private readonly probe: { host?: string; advertiseHost?: string; port: number | undefined };
   private readonly ignoredStop = new AbortController();
   /** The signal hooks are null until a heartbeat has reached the cluster, because no leave is needed before that. */
@@ -106,7 +108,8 @@ export class Member {
 
   /** Takes the agent's log lines, and passes on only changes of lane, because the output belongs to the application. */
   private onLogLine(facts: object, message: string): void {
-    const { lane, reason, isMixed } = fieldsOf(facts);
+    const { lane, reason, isMixed, via } = fieldsOf(facts);
+    if (via !== undefined) this.via = typeof via === 'string' ? via : undefined;
     if (isMixed === true) this.mixture = message;
     if (lane === undefined) return;
     this.isDelivering = lane !== 'none';

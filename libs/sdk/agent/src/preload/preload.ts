@@ -277,6 +277,7 @@ export class Preload {
       disabled: disabledHooks(),
       sampling: samplingNotice(),
       warning: unknownHooksWarning(),
+      via: this.member?.via,
       mixture: this.member?.mixture,
       hasNest: this.seen.nest,
       hasConsumer: this.seen.consumer,

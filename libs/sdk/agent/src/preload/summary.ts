@@ -20,6 +20,8 @@ export interface Found {
   /** Says why no stacks are sampled, if the agent has switched sampling off by itself. */
   readonly sampling: string | undefined;
   readonly warning: string | undefined;
+  /** Names the gateway that relays its heartbeats, if one does. */
+  readonly via?: string | undefined;
   readonly mixture: string | undefined;
   readonly hasNest: boolean;
   readonly hasConsumer: boolean;
@@ -62,6 +64,7 @@ export function summaryOf(found: Found): string {
   const isHidden = url !== undefined && isLoopback(new URL(url).hostname) && !isLoopback(found.ownHost);
   return [
     `${nodeId} joined ${service}${version === undefined ? '' : ` ${version}`} ${url === undefined ? 'without a port' : `at ${url}`}`,
+    found.via && `reports through ${found.via}, because it cannot connect to the coordinators themselves`,
     `sees ${seen.join(', ')}${libraries.length === 0 ? '' : ` (${libraries.join(', ')})`}`,
     unseen.length > 0 && `cannot see ${unseen.join(', ')}`,
     disabled.length > 0 && `switched off: ${disabled.join(', ')}`,

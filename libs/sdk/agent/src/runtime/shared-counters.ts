@@ -18,6 +18,8 @@ const SLOTS = [
   'lanesOpen',
   /** `lanesWanted` counts the direct lanes that should be open. */
   'lanesWanted',
+  /** `isDirect` is 1 while lanes are open, and a gateway relays none of them. */
+  'isDirect',
   /** `compactBeats` is 1 while the coordinators ask for the compact heartbeat format on the bus. */
   'compactBeats',
   /** `kafkaAllowed` is 1 once the coordinators have said that they read the topics of `heartbeat.kafka`. */
