@@ -92,6 +92,13 @@ test('a record that times out on the disk does not cut the connection that carri
   expect(bus.status()).toMatchObject({ state: 'up', sinceUnixMs });
 });
 
+test('a broker that is stopped under its readers ends without an error', async () => {
+  await start();
+  await expectHeartbeatsToPass(await reader(HEARTBEATS_TOPIC), 1);
+  await fixture.close();
+  await until('the client notices', () => bus.status().state === 'down');
+});
+
 test('after a failed sync no record is acknowledged, even if later syncs succeed; heartbeats go on', async () => {
   let syncs = 0;
   await start({ syncFile: () => (syncs++ === 0 ? Promise.reject(new Error('EIO: i/o error')) : Promise.resolve()) });

@@ -45,6 +45,7 @@ export class Broker {
   readonly #recent = new RecentBatches();
   readonly #writer: RecordWriter;
   readonly #moved = new Set<StoredPartition>();
+  #isClosed = false;
   #memberIds = 0;
   #spread = 0;
 
@@ -67,6 +68,8 @@ export class Broker {
   /** Reassigns the client's partitions immediately. */
   readonly disconnected = (connection: BrokerConnection): void =>
     this.#writer.whenWritable(() => {
+      // Sockets report their end late, at times after the store was closed.
+      if (this.#isClosed) return;
       for (const member of this.#members.get(connection)?.values() ?? []) this.#remove(member);
       this.#members.delete(connection);
     });
@@ -87,6 +90,7 @@ export class Broker {
   }
 
   close(): Promise<void> {
+    this.#isClosed = true;
     return this.#writer.close();
   }
 
