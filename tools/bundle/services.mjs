@@ -54,7 +54,7 @@ export async function bundleServices(root, folder) {
   const bundle = await rolldown({
     input: Object.fromEntries(Object.entries(PROGRAMS).map(([name, file]) => [name, join(root, file)])),
     platform: 'node',
-    external: [...INSTALLED, ...NOT_USED],
+    external: [...INSTALLED.map((name) => new RegExp(`^${name}(/|$)`)), ...NOT_USED],
     plugins: [adaptations(root, Object.values(PROGRAMS)), chunking(root)],
     makeAbsoluteExternalsRelative: false,
     onLog(level, log, report) {
