@@ -113,7 +113,7 @@ A setting comes from its environment variable, else from the YAML file that \`MU
 One file may serve all services: each reads its own sections and skips those of the others. An unknown section or setting is an error.
 \`muster init\` writes such a file, with every setting explained.
 
-This file, and those of routes, receivers, members, users, tokens, secrets and certificates, may be in UTF-8, or UTF-16 with a byte order mark. Lines may end in LF, CRLF or CR.
+This file, and those of routes, receivers, members, users, tokens, secrets and certificates, may be in UTF-8, or UTF-16 with a byte order mark. Lines may end in LF, CRLF or CR, and a no-break space between names and values counts as a blank.
 YAML may use anchors and \`<<\`. A name may also be written with dots, below \`cluster\`, or without
 \`Ms\`, and a duration with a unit: \`cluster.failure.timeout: 20s\` sets \`failure.timeoutMs\` to 20000.
 
