@@ -64,7 +64,9 @@ export async function readRaft(urls: readonly string[], token?: Token): Promise<
 function noStatus(replies: readonly CoordinatorReply[]): CliError {
   const reasons = replies.map(({ url, why }) => `${url}: ${why}`);
   if (replies.some(({ why }) => /^answered 40[13]$/.test(why))) return clusterRefuses(reasons);
-  const advice = 'Start a cluster with `npm start`, or say where a coordinator is: --url http://HOST:8081';
+  const advice = replies.some(({ why }) => why === NO_COORDINATOR)
+    ? "This needs a coordinator's own port. Run it on a coordinator's machine, or name one: --url https://HOST:8081"
+    : 'Start a cluster with `npm start`, or say where a coordinator is: --url http://HOST:8081';
   return noCluster('no coordinator answers.', reasons, advice);
 }
 

@@ -10,7 +10,6 @@ import { safeNext } from './next-target.js';
 import { signedInPage } from './pages.js';
 import { SignInFilter } from './sign-in.filter.js';
 import { SignIn } from './sign-in.js';
-import { httpsAddressFor } from './to-https.js';
 
 const sessionSchema = z.object({
   user: z.string(),
@@ -41,9 +40,6 @@ export class SignInController {
     content: { 'text/html': { schema: { type: 'string' } } },
   })
   async form(@Req() { raw, query }: Request, @Res() reply: Reply): Promise<Reply> {
-    const secure = this.signInHere.options.redirectsToHttps ? httpsAddressFor(raw) : null;
-    // The redirect is temporary, so that a browser does not remember it for a later program on this port.
-    if (secure !== null) return reply.redirect(secure, 307);
     const session = this.signInHere.session(raw, reply.raw);
     const person = await this.signInHere.options.people.signedIn(session).catch(() => null);
     const next = safeNext(fieldOf(query, 'next'));

@@ -80,7 +80,6 @@ const STORES = Symbol('STORES');
           callers,
           proxies: proxiesOf(config.accounts.proxies),
           provider: await providerOf(config.oidc, logger),
-          redirectsToHttps: config.tls.redirectBrowsers === true && config.tls.certFile !== undefined,
           hasUsers: () => users.users.length > 0,
           changeProof: (user, proof) => users.changeProof(user, proof),
           metrics,

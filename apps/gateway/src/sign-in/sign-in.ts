@@ -28,8 +28,6 @@ export interface SignInOptions {
   /** Identifies callers by any kind of credential. */
   readonly callers: Callers;
   readonly proxies: ReturnType<typeof proxyList>;
-  /** Whether a browser on another machine is sent to HTTPS before it sees the form. */
-  readonly redirectsToHttps: boolean;
   readonly hasUsers: () => boolean;
   readonly changeProof: UsersSource['changeProof'];
   readonly metrics: Registry;

@@ -30,7 +30,7 @@ const fields = z.strictObject({
     doc: 'Whether the HTTP port, and the Raft port of a coordinator, also accept connections without TLS. For moving a running cluster to TLS.',
   }),
   redirectBrowsers: z.boolean().optional().meta({
-    doc: 'Whether a gateway that takes both sends a browser on another machine to HTTPS before it shows the sign-in form. Requests through a proxy are never redirected.',
+    doc: 'Whether a gateway that takes both sends a browser on another machine to HTTPS before it shows the page or the sign-in form. Requests through a proxy are never redirected.',
     defaultDoc: 'true for `muster server` in a new folder, else false',
   }),
 });

@@ -11,7 +11,7 @@ export interface EncryptionPlace {
 
 /** The variables for each process; none if the team has a certificate of its own. */
 export function planEncryption(
-  { config: { tls, raft, cluster }, home, isAlone }: ServerSettings,
+  { config: { access, tls, raft, cluster }, home, isAlone }: ServerSettings,
   { pin, isNewFolder }: EncryptionPlace,
 ): Record<'gateway' | 'coordinator', ProcessSpec['env']> {
   if (tls.certFile !== undefined) return { gateway: {}, coordinator: {} };
@@ -33,8 +33,10 @@ export function planEncryption(
     };
   // A Raft port with a certificate of the team's keeps its own rule, which `tls.allowPlain` above would loosen.
   const allowsPlainRaft = raft.tlsAllowPlain ?? (ofRaft ? !requiresTls : tls.allowPlain);
+  // An open server asks for no password.
+  const redirectsBrowsers = tls.redirectBrowsers ?? (isNewFolder && access.open !== true);
   return {
-    gateway: { ...both, MUSTER_TLS_REDIRECT_BROWSERS: String(tls.redirectBrowsers ?? isNewFolder) },
+    gateway: { ...both, MUSTER_TLS_REDIRECT_BROWSERS: String(redirectsBrowsers) },
     coordinator: { ...both, ...ofRaft, MUSTER_RAFT_TLS_ALLOW_PLAIN: String(allowsPlainRaft) },
   };
 }
