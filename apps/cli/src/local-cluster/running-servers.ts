@@ -41,10 +41,10 @@ export function lastHomeAt(env: Environment, port: number): string | null {
   }
 }
 
-/** Null unless the cluster in this folder runs. Another program may have taken the ports of one that has ended. */
+/** Null unless a server runs on this folder. Another program may have taken the ports of one that has ended. */
 export function runningIn(home: string): RunningServer | null {
   const state = readState(home);
-  return state !== null && isSameProcess(state.up) ? { home, state } : null;
+  return state !== null && state.isDemo !== true && isSameProcess(state.up) ? { home, state } : null;
 }
 
 /** The server whose page is on this port. */

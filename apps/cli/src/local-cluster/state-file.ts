@@ -20,6 +20,8 @@ export interface ProcessRow {
 
 export interface ClusterState {
   readonly version: 1;
+  /** True for `muster up`. Its folder may also hold the tokens of a server, which it does not know. */
+  readonly isDemo?: boolean;
   /** The `muster up` that owns the cluster. */
   readonly up: { readonly pid: number; readonly startToken: string; readonly startedAtUnixMs: number };
   readonly controlSocket: string;

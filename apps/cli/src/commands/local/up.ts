@@ -153,6 +153,7 @@ async function runCluster(context: CliContext, running: Running): Promise<ExitCo
   const saveState = (): void =>
     writeState(home, {
       version: 1,
+      isDemo: true,
       up,
       controlSocket,
       urls: [gatewayUrl, ...coordinatorUrls],

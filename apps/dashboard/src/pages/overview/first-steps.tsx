@@ -18,6 +18,7 @@ export function FirstSteps(): ReactNode {
 const agent = new Agent({
   service: 'orders',
   httpUrl: 'http://127.0.0.1:9000',
+  token: process.env.MUSTER_TOKEN,
   coordinators: [
 ${addresses.map((url) => `    '${url}',\n`).join('')}  ],
 });
@@ -26,7 +27,10 @@ process.once('SIGTERM', async () => {
   await agent.leave();
   process.exit(0);
 });`}</pre>
-        <p>It shows up here within a second or two. There is no need to reload.</p>
+        <p>
+          On a server, <code>muster token show agent</code> prints the token. The service shows up here within a second
+          or two. There is no need to reload.
+        </p>
       </Section>
     </div>
   );
