@@ -32,6 +32,8 @@ test(
   async () => {
     const first = await server.start(home);
     expect([await statusOf('/cluster/status'), await statusOf('/metrics')]).toEqual([401, 401]);
+    for (const path of ['/cluster/access', '/cluster/sealed-tokens'])
+      expect((await fetch(`http://127.0.0.1:${server.port + 1}${path}`)).status).toBe(401);
     expect(statSync(join(server.home, 'tokens')).mode & 0o077).toBe(0);
     expect(first.output).toContain('muster token show agent');
     expect(first.output).not.toContain(server.tokenOf('agent'));

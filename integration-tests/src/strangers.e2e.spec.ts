@@ -37,7 +37,7 @@ function strangerAddress(): string {
 }
 
 /** Open routes whose own answer is a refusal: nobody is signed in, no sign-in was begun, or no signature came. */
-const REFUSES_ITSELF = /^\/(api\/session|login\/oidc\/callback|raft\/.*)$/;
+const REFUSES_ITSELF = /^\/(api\/session|cluster\/sealed-tokens|login\/oidc\/callback|raft\/.*)$/;
 const READS = ['reader', 'agent-reader', 'reader-or-agent', 'scraper', 'viewer'];
 
 /** Lists the routes that serve or refuse the caller against the expectation. */
