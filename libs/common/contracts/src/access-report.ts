@@ -3,7 +3,7 @@ import { z } from 'zod';
 
 export const ACCESS_PATH = '/cluster/access';
 
-const memberTokenSchema = z.object({
+export const memberTokenSchema = z.object({
   nodeId: z.string(),
   service: z.string(),
   /** The first digits of the token's SHA-256; null for a member that sends no token. */
