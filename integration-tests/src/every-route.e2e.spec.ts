@@ -43,7 +43,7 @@ const CALLER_ROLES: Readonly<Record<string, readonly string[]>> = {
 const CAN_BE_OPENED = ['reader', 'agent-reader', 'reader-or-agent', 'poster', 'scraper'];
 /** All that may stay open when everything is closed. A route that states a wrong rule fails here. */
 const PUBLIC =
-  /^\/($|(actuator\/)?health|docs|ui|dashboard|log(in|out)|api\/session(\/password)?$|cluster\/sealed-tokens$|api\/(fleet\/)?cluster\/(health$|sync\/)|raft\/(join|introduction)|(cluster\/discovery\/consul\/)?v1\/status\/(leader|peers)$)/;
+  /^\/($|(actuator\/)?health|docs|ui|dashboard|log(in|out)|api\/session(\/password)?$|cluster\/sealed-tokens$|api\/(fleet\/)?cluster\/(health$|sync\/)|raft\/(join|introduction)|cluster\/via\/:coordinatorId\/health\/live$|(cluster\/discovery\/consul\/)?v1\/status\/(leader|peers)$)/;
 /** Open routes whose own answer is a refusal: nobody is signed in, no sign-in was begun, or no signature came. */
 const REFUSES_ITSELF = /^\/(api\/session|cluster\/sealed-tokens|login\/oidc\/callback|raft\/.*)$/;
 
