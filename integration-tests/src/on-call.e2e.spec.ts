@@ -27,7 +27,7 @@ test(
       MUSTER_NOTIFY_WAIT_MS: '0',
       MUSTER_PROBLEMS_CLOSE_AFTER_MS: '0',
     };
-    const first = await server.start(env);
+    const first = await server.startOpen(env);
     const [mail, web] = await Promise.all([server.join('mail'), server.join('web')]);
     expect(await muster('maintenance mail --reason migration')).toContain('Maintenance: service/mail');
     expect(await muster('maintenance db:5432 --every sun --at 2:30 --time-zone Berlin')).toContain("'Berlin' is not a");
@@ -41,7 +41,7 @@ test(
     await sent(/Resolved after .*\n(?:Lost in total: .*\n)?Key: service\/web/);
 
     await first.kill();
-    await server.start(env);
+    await server.startOpen(env);
     const history = await server.answers('/cluster/problems/history?key=service/web', 'acknowledgedBy');
     expect(problemHistorySchema.parse(JSON.parse(history)).noisiest).toMatchObject([{ count: 1, sentCount: 1 }]);
     expect(await muster('problems --history')).toContain('sent, acknowledged by ada');
