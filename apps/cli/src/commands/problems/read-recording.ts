@@ -57,13 +57,23 @@ function fieldFaultOf(line: Line): string {
   return issue === undefined ? '' : `: ${plain(`${[line.kind, ...issue.path].join('.')}: ${issue.message}`)}`;
 }
 
-function isValid(line: Line): boolean {
-  if (line.kind === 'beat' || line.kind === 'exit') return Number.isFinite(line.nowMs) && fieldFaultOf(line) === '';
-  if (line.kind === 'run')
-    return Number.isFinite(line.nowMs + line.nowUnixMs) && runReportSchema.safeParse(line.run).success;
-  if (line.kind === 'tick') return Number.isFinite(line.nowMs) && line.nowUnixMs > 0 && line.nowUnixMs < UNIX_MS_MAX;
-  return ['pod', 'forget', 'election', 'dropped', 'end'].includes(line.kind);
-}
+/** The compiler demands an entry for each kind of line, so that a new input of the diagnosis cannot be forgotten here. */
+const CHECKS: { readonly [Kind in Line['kind']]: (line: Line & { readonly kind: Kind }) => boolean } = {
+  'muster-recording': () => false,
+  beat: (line) => Number.isFinite(line.nowMs) && fieldFaultOf(line) === '',
+  exit: (line) => Number.isFinite(line.nowMs) && fieldFaultOf(line) === '',
+  run: ({ nowMs, nowUnixMs, run }) => Number.isFinite(nowMs + nowUnixMs) && runReportSchema.safeParse(run).success,
+  tick: ({ nowMs, nowUnixMs }) => Number.isFinite(nowMs) && nowUnixMs > 0 && nowUnixMs < UNIX_MS_MAX,
+  baselines: ({ nowMs }) => Number.isFinite(nowMs),
+  pod: () => true,
+  forget: () => true,
+  election: () => true,
+  dropped: () => true,
+  end: () => true,
+};
+
+const isValid = (line: Line): boolean =>
+  Object.hasOwn(CHECKS, line.kind) && (CHECKS[line.kind] as (line: Line) => boolean)(line);
 
 /** Unlike `readline`, it limits the length of a line. */
 async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
