@@ -367,7 +367,7 @@ test(
     ])
       await one.types(command, key);
     const silences = await one.types('muster silences');
-    await one.types('muster unsilence ID', { ID: /^\s*(\S+) .*SHOP-412/m.exec(silences)?.[1] ?? silences });
+    await one.types('muster unsilence ID', { ID: /id (\S+),.*SHOP-412/.exec(silences)?.[1] ?? silences });
     expect(await one.types('muster silences')).not.toContain('SHOP-412');
     await traffic.interrupt();
     await one.confirms('muster erase-texts service/billing', 'y', { billing: 'shop' });
