@@ -127,6 +127,7 @@ class State {
       case 'propose':
         this.apply(effect.ticket, this.observer.stillHolds(effect.ticket, this.now()));
         break;
+      case 'check-entry':
       case 'report':
         break;
     }
