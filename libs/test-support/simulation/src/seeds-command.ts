@@ -2,7 +2,7 @@
  * `npm run simulate -- raft|group|control|leases|sequences|harm|claims|twin [--seeds N]`: runs many seeds on one or more threads. Prints totals, and
  * violations with their seeds. Exits with 1 if an invariant is violated.
  */
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { runThreads } from './threads.js';
 import { wholeNumber } from './whole-number.js';
 
@@ -11,6 +11,8 @@ export interface SeedRun {
   readonly minutes: number;
   readonly members?: number;
   readonly isTraced?: boolean;
+  /** Names the property that judges the run. Absent: the seed chooses it. */
+  readonly property?: string;
 }
 
 export interface SeedResult {
@@ -35,6 +37,8 @@ export interface SeedsCommand {
   /** The default length of a run of coordinators. Absent: the seed decides the length, and there is no group. */
   readonly minutes?: number;
   readonly canTrace?: boolean;
+  /** The names that `--property` takes. */
+  readonly properties?: readonly string[];
   /** Returns the lines of the summary that show the counters. Absent: they are listed in one line. */
   readonly formatTotals?: (totals: Readonly<Record<string, number>>, violated: readonly SeedResult[]) => string[];
 }
@@ -46,12 +50,14 @@ interface Options {
   readonly members?: number;
   readonly jobs: number;
   readonly trace?: boolean;
+  readonly property?: string;
   readonly json?: boolean;
 }
 
 const SHOWN_MAX = 20;
 
-function parseOptions({ name, description, minutes, canTrace }: SeedsCommand, args: readonly string[]): Options {
+function parseOptions(command: SeedsCommand, args: readonly string[]): Options {
+  const { name, description, minutes, canTrace, properties } = command;
   const parser = new Command(`simulate ${name}`)
     .description(description)
     .option('--seed <n>', 'where randomness begins; drawn and printed when left out', wholeNumber(0, 2 ** 32 - 1))
@@ -61,6 +67,7 @@ function parseOptions({ name, description, minutes, canTrace }: SeedsCommand, ar
       .option('--minutes <n>', 'virtual time of each run', wholeNumber(1, 10_000), minutes)
       .option('--members <n>', 'coordinators that found the group; drawn when left out', wholeNumber(1, 7));
   if (canTrace) parser.option('--trace', 'prints each run; a sequence that fails is shrunk first');
+  if (properties) parser.addOption(new Option('--property <name>', 'judges every seed by it').choices(properties));
   return parser
     .option('--jobs <n>', 'runs at the same time', wholeNumber(1, 64), 1)
     .option('--json', 'machine-readable')
@@ -71,7 +78,7 @@ function parseOptions({ name, description, minutes, canTrace }: SeedsCommand, ar
 
 export async function runSeeds(command: SeedsCommand, args: readonly string[]): Promise<void> {
   const options = parseOptions(command, args);
-  const { seeds, minutes = 0, members, jobs, trace: isTraced } = options;
+  const { seeds, minutes = 0, members, jobs, trace: isTraced, property } = options;
   const firstSeed = options.seed ?? Math.floor(Math.random() * 2 ** 32);
   const startedAtMs = performance.now();
   const totals: Record<string, number> = {};
@@ -86,6 +93,7 @@ export async function runSeeds(command: SeedsCommand, args: readonly string[]): 
           minutes,
           ...(members === undefined ? {} : { members }),
           ...(isTraced && { isTraced }),
+          ...(property !== undefined && { property }),
         };
   const done = (result: SeedResult): void => {
     ended += 1;

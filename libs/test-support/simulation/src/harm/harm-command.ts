@@ -16,5 +16,6 @@ function formatTotals(totals: Readonly<Record<string, number>>, violated: readon
 export function runHarmCommand(args: readonly string[]): Promise<void> {
   const description = 'Losses of good work in generated services, and harmless changes of their traffic.';
   const entry = new URL('./harm-job.js', import.meta.url);
-  return runSeeds({ name: 'harm', description, entry, simulate: simulateHarm, canTrace: true, formatTotals }, args);
+  const command = { name: 'harm', description, entry, simulate: simulateHarm, formatTotals };
+  return runSeeds({ ...command, canTrace: true, properties: PROPERTY_NAMES }, args);
 }

@@ -5,8 +5,11 @@ import { drawLoss, listPresentForms, type Loss } from '../loss.js';
 import { isSent, type Play } from '../play.js';
 import { generateSystem, type System } from '../system.js';
 
+/** A property may bring a play of its own, if that has these parts. */
+export type Played = Pick<Play, 'now' | 'heard' | 'format'>;
+
 export interface Outcome {
-  readonly plays: readonly Play[];
+  readonly plays: readonly Played[];
   /** False if the premise of the property did not hold, so the case shows nothing. */
   readonly isApplied: boolean;
   readonly violation?: string | undefined;

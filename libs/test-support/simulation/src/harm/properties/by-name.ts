@@ -1,0 +1,21 @@
+/** Lists all properties under the names that `--property` takes. */
+import { checkDilution } from './dilution.js';
+import { checkDisguise } from './disguise.js';
+import { checkMonotony } from './monotony.js';
+import type { Property } from './property.js';
+import { checkQuiet } from './quiet.js';
+import { checkRestraint } from './restraint.js';
+import { checkReturn } from './return.js';
+import { checkSilence } from './silence.js';
+import { checkTruth } from './truth.js';
+
+export const PROPERTIES: Readonly<Record<string, Property>> = {
+  dilution: checkDilution,
+  disguise: checkDisguise,
+  monotony: checkMonotony,
+  quiet: checkQuiet,
+  restraint: checkRestraint,
+  return: checkReturn,
+  'no-silence': checkSilence,
+  truth: checkTruth,
+};
