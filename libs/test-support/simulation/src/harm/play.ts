@@ -1,25 +1,17 @@
 /** Plays one system on virtual time. Second 0 is the end of the calm time, in which the leader learns what is usual. */
-import type { Beat, Problem } from '@muster/contracts';
+import type { Beat } from '@muster/contracts';
 import type { MemoryLeader } from '@muster/problems';
 import { createGroup, createVisitors } from '../member/clients.js';
 import { SeededRandom } from '../seeded-random.js';
-import { type Period, unixMsOf } from '../week/calendar.js';
+import type { Period } from '../week/calendar.js';
 import { Cluster } from './cluster.js';
 import { Demand } from './demand.js';
 import type { TrafficChange } from './harmless.js';
 import { formatLoss, isHit, type Loss } from './loss.js';
+import { type Level, Receiver } from './receiver.js';
 import { formatSystem, getLastHop, type Operation, type System } from './system.js';
 
-export type Level = 'nothing' | 'warning' | 'page';
-
-/** One notification that the receiver has got. */
-export interface Heard {
-  readonly second: number;
-  readonly change: string;
-  readonly problem: Problem;
-  /** The worst that the receiver believes to be open after the whole message. */
-  readonly level: Level;
-}
+export type { Heard, Level } from './receiver.js';
 
 /** What has really happened to the requests that one operation would have got in one step. */
 export interface Truth extends Period {
@@ -42,17 +34,16 @@ const HISTOGRAMS_IN_BEAT = 16;
 export class Play {
   now = -CALM_SECONDS;
   loss: Loss | undefined;
-  readonly heard: Heard[] = [];
+  readonly receiver = new Receiver();
+  readonly heard = this.receiver.heard;
   /** It begins at second 0. */
   readonly truths: Truth[] = [];
   readonly cluster: Cluster;
   private readonly demands: readonly Demand[];
   private readonly random: SeededRandom;
-  private readonly open = new Map<string, Problem>();
   private readonly events: { readonly second: number; readonly text: string }[] = [];
   private change: TrafficChange | undefined;
   private changedAt = -Infinity;
-  private messageCount = 0;
 
   constructor(
     readonly system: System,
@@ -99,26 +90,18 @@ export class Play {
     while (this.now < second && !isDone(this)) {
       this.advance(STEP_SECONDS[this.now < this.changedAt + CLOSE_SECONDS.after ? 'afterChange' : 'usual']);
       this.cluster.evaluate(this.now);
-      this.listen();
+      this.receiver.listen(this.cluster.leader);
     }
     return this;
   }
 
   /** Returns when the receiver first knew of at least that level after `from`, or Infinity if it never did. */
   findSentAt(least: 'warning' | 'page', from = 0): number {
-    const isEnough = (level: Level): boolean => level === 'page' || level === least;
-    return this.heard.find(({ second, level }) => second > from && isEnough(level))?.second ?? Infinity;
+    return this.receiver.findSentAt(least, from);
   }
 
   format(): string[] {
-    const messages = this.heard.map(({ second, change, problem: { severity, key, title, impact, reason } }) => ({
-      second,
-      text: [`${change}, ${severity}, ${key}: ${title}`, impact, reason].filter(Boolean).join(`\n${' '.repeat(10)}`),
-    }));
-    const lines = [...messages, ...this.events, { second: this.now, text: 'end' }]
-      .sort((a, b) => a.second - b.second)
-      .map(({ second, text }) => `${String(second).padStart(6)} s  ${text}`);
-    return [...formatSystem(this.system), ...lines];
+    return [...formatSystem(this.system), ...this.receiver.format([...this.events, { second: this.now, text: 'end' }])];
   }
 
   private note(text: string): this {
@@ -162,22 +145,6 @@ export class Play {
       if (operation === undefined) this.cluster.serveUnmatched(count, step, clients);
       else this.cluster.serve(operation, status, count, step, clients);
     }
-  }
-
-  private listen(): void {
-    const { open } = this;
-    const { messages } = this.cluster.leader;
-    for (const { atUnixMs, notifications } of messages.slice(this.messageCount)) {
-      for (const { problem } of notifications) {
-        if (problem.closedAtUnixMs === undefined) open.set(problem.key, problem);
-        else open.delete(problem.key);
-      }
-      const isPaged = [...open.values()].some(({ severity }) => severity === 'critical');
-      const level = isPaged ? 'page' : open.size > 0 ? 'warning' : 'nothing';
-      const second = (atUnixMs - unixMsOf(0)) / 1000;
-      for (const { change, problem } of notifications) this.heard.push({ second, change, problem, level });
-    }
-    this.messageCount = messages.length;
   }
 }
 

@@ -1,4 +1,5 @@
 /** Lists all properties under the names that `--property` takes. */
+import { checkBrowsing } from './browsing.js';
 import { checkDilution } from './dilution.js';
 import { checkDisguise } from './disguise.js';
 import { checkMonotony } from './monotony.js';
@@ -7,9 +8,11 @@ import { checkQuiet } from './quiet.js';
 import { checkRestraint } from './restraint.js';
 import { checkReturn } from './return.js';
 import { checkSilence } from './silence.js';
+import { checkStretch } from './stretch.js';
 import { checkTruth } from './truth.js';
 
 export const PROPERTIES: Readonly<Record<string, Property>> = {
+  browsing: checkBrowsing,
   dilution: checkDilution,
   disguise: checkDisguise,
   monotony: checkMonotony,
@@ -17,5 +20,6 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
   restraint: checkRestraint,
   return: checkReturn,
   'no-silence': checkSilence,
+  stretch: checkStretch,
   truth: checkTruth,
 };
