@@ -27,7 +27,7 @@ const IPV4 = /^["[]{0,2}(?:::ffff:)?((\d{1,3}\.\d{1,3})\.\d{1,3}\.\d{1,3})/i;
 const PLAIN_IPV6 = /^(([1-9a-f][\da-f]{3}:[1-9a-f][\da-f]{0,3})(?::(?:0|[1-9a-f][\da-f]{0,3})){2}):/;
 const IPV6 = /^["[]{0,2}([\da-f]{0,4}:[\da-f:]{1,37})/i;
 const PRIVATE_NETWORK =
-  /^(?:10\.|127\.|172\.(?:1[6-9]|2\d|3[01])|192\.168|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])|0:|f)/;
+  /^(?:10\.|127\.0$|172\.(?:1[6-9]|2\d|3[01])|192\.168|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])|0:|f)/;
 /** Only the end of a longer credential is read. It holds the signature of a JWT, whose beginning all users share. */
 export const CREDENTIAL_LENGTH_MAX = 64;
 

@@ -5,17 +5,8 @@ import { type ClientAddress, identifyClient, readClientAddress } from '@muster/c
 import { fieldsOf, isFunction } from '../hooks/guards.js';
 import { privateSlot } from '../hooks/private-slot.js';
 import { peerOf } from '../observe/hosts.js';
+import { ForwardedAddresses } from './forwarded-addresses.js';
 
-/** The headers of CDNs come first, because a proxy behind a CDN may replace `X-Forwarded-For` with the CDN's address. */
-const ADDRESS_HEADERS = [
-  'cf-connecting-ip',
-  'true-client-ip',
-  'fastly-client-ip',
-  'x-original-forwarded-for',
-  'x-forwarded-for',
-  'x-real-ip',
-];
-const FORWARDED_FOR = /\bfor=([^;,]+)/i;
 /** Other schemes are not read, because many of them sign each request anew, as AWS, Digest and Hawk do. */
 const TOKEN_SCHEME = /^(?:bearer|token|jwt|dpop) /i;
 const BASIC_SCHEME = /^basic /i;
@@ -29,17 +20,24 @@ const PARSED_LENGTH_MAX = 256;
 
 /** Caches the peer of each connection, because asking for it is a system call. */
 const peers = privateSlot<{ readonly address: ClientAddress | undefined }>();
+const forwardedToProcess = new ForwardedAddresses();
 
 /** Call it before the application sees the request, because middleware may remove credentials. */
-export const findClient = (request: IncomingMessage): number | undefined =>
-  identifySender(request.headers, findForwarded(request.headers) ?? findPeer(request));
+export const findClient = (request: IncomingMessage, forwarded = forwardedToProcess): number | undefined =>
+  identifySender(
+    request.headers,
+    forwarded.find(request.headers, () => findPeer(request)),
+  );
 
 /** Reads the metadata of a gRPC call. Its peer is not read, because asking grpc-js for it changes the socket. */
 export function findGrpcClient(metadata: unknown): number | undefined {
   const { internalRepr } = fieldsOf(metadata);
   if (!(internalRepr instanceof Map)) return undefined;
   const headers = (metadata as { getMap(): IncomingHttpHeaders }).getMap();
-  return identifySender(headers, findForwarded(headers));
+  return identifySender(
+    headers,
+    forwardedToProcess.find(headers, () => undefined),
+  );
 }
 
 /** Reads the handshake of the Socket.IO socket among a handler's arguments. A handler need not take its socket. */
@@ -49,7 +47,13 @@ export function findSocketClient(args: readonly unknown[]): number | undefined {
     headers?: IncomingHttpHeaders;
     address?: string;
   };
-  return headers && identifySender(headers, findForwarded(headers) ?? readClientAddress(address ?? ''));
+  return (
+    headers &&
+    identifySender(
+      headers,
+      forwardedToProcess.find(headers, () => readClientAddress(address ?? '')),
+    )
+  );
 }
 
 function identifySender(headers: IncomingHttpHeaders, address: ClientAddress | undefined): number | undefined {
@@ -70,10 +74,19 @@ function findSession(cookies: string): string | undefined {
     const end = semicolon < 0 ? cookies.length : semicolon;
     SESSION_NAME_END.lastIndex = equals;
     if (SESSION_NAME_END.test(cookies) && !NO_SESSION.test(cookies.slice(start, equals).slice(0, PARSED_LENGTH_MAX)))
-      return cookies.slice(equals + 1, end);
+      return findSignature(cookies, cookies.slice(start, equals).trim()) ?? cookies.slice(equals + 1, end);
     start = end + 1;
   }
   return undefined;
+}
+
+/** A cookie that holds the session's data may end alike for all users. Its signature is then a cookie of its own. */
+function findSignature(cookies: string, name: string): string | undefined {
+  const before = `${name}.sig=`;
+  const start = cookies.indexOf(before);
+  if (start < 0) return undefined;
+  const end = cookies.indexOf(';', start);
+  return cookies.slice(start + before.length, end < 0 ? undefined : end) || undefined;
 }
 
 /** A value without a scheme is a token too, unless it has the form `id:signature`. */
@@ -86,18 +99,6 @@ function findToken(authorization: string): string | undefined {
 function findAccount(authorization: string): string | undefined {
   if (!BASIC_SCHEME.test(authorization)) return undefined;
   return Buffer.from(authorization.slice('basic '.length, PARSED_LENGTH_MAX), 'base64').toString().split(':', 1)[0];
-}
-
-/** The first address of a list is read. A client can forge it, but later ones are those of proxies, which many share. */
-function findForwarded(headers: IncomingHttpHeaders): ClientAddress | undefined {
-  for (const name of ADDRESS_HEADERS) {
-    const value = headers[name];
-    const address = typeof value === 'string' ? readClientAddress(value) : undefined;
-    if (address !== undefined) return address;
-  }
-  const { forwarded } = headers;
-  if (typeof forwarded !== 'string') return undefined;
-  return readClientAddress(FORWARDED_FOR.exec(forwarded.slice(0, PARSED_LENGTH_MAX))?.[1] ?? '');
 }
 
 function findPeer(request: IncomingMessage): ClientAddress | undefined {
