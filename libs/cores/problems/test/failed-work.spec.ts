@@ -141,11 +141,15 @@ describe('the figures of a failing route', () => {
 
   test('do not turn a third of a small route into most of it', () => {
     const world = fail(1.5, { 200: 1, 500: 0.5 }, 900);
-    expect(new Set(listSent(world).map(({ severity }) => severity))).toEqual(new Set(['warning']));
+    expect(listSent(world).map(({ title, impact }) => `${title} ${impact}`)).not.toContainEqual(
+      expect.stringMatching(/most/i),
+    );
+    expect(world.open).toMatchObject([{ severity: 'critical', impact: expect.stringMatching(/^3\d% of requests/) }]);
   });
 
-  test('page within seconds when that third becomes all of it', () => {
-    const world = fail(1.5, { 200: 1, 500: 0.5 }, 300);
+  test('page within seconds when a twentieth becomes all of it', () => {
+    const world = fail(1.5, { 200: 1.425, 500: 0.075 }, 300);
+    expect(world.open).not.toMatchObject([{ severity: 'critical' }]);
     world.change('shop', { 'GET /a': { 500: 1.5, failure: { class: 'bug', via: '' } } });
     world.run(12);
     expect(world.open).toMatchObject([{ severity: 'critical' }]);

@@ -202,13 +202,15 @@ describe('the share of failures', () => {
   });
 
   test.each([0.5, 5, 50])(
-    'a new error in a sixth of %d requests a second is sent soon after its twentieth failure',
+    'a new error in a sixth of %d requests a second pages, however busy the other routes are',
     (perSecond) => {
       const world = shop({ 'GET /a': failing(0, perSecond), 'GET /b': { 200: 100 } }, 1200);
       world.change('shop', { 'GET /a': failing(1 / 6, perSecond) });
       world.run(75 + 160 / perSecond, 5);
-      expect(world.sent).toEqual(['opened service/shop']);
-      expect(world.open).toMatchObject([{ severity: 'warning' }]);
+      expect(world.sent.filter((sent) => sent !== 'worsened service/shop')).toEqual(['opened service/shop']);
+      expect(world.open).toMatchObject([
+        { severity: 'critical', impact: expect.stringMatching(/^[12]\d% of requests/) },
+      ]);
     },
   );
 
@@ -314,7 +316,7 @@ describe('the share of failures', () => {
       const world = shop(well, 600);
       world.change('shop', { 'GET /b': failing(1, rate, { via: DB, class: 'connect' }), [DB]: failing(1, 5, {}) });
       world.run(45, 5);
-      world.change('shop', { ...well, 'GET /a': failing(0.1, 2 * rate) });
+      world.change('shop', { ...well, 'GET /a': failing(0.05, 2 * rate) });
       world.run(600, 5);
       expect(sentOf(world)).toEqual([
         ...[...start, 'closed critical'].map((change) => `${change} dependency/db:5432`),

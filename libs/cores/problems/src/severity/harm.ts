@@ -10,6 +10,8 @@ export const HARMS = [
   'requests-fail',
   /** Most requests of one route fail. */
   'route-fails',
+  /** A smaller part of one route fails, and many clients are hurt by now. */
+  'part-fails',
   /** Requests or messages that used to succeed are now redirected, refused or answered with an error. */
   'requests-rejected',
   /** Messages that await a reply get none, even if their sender then answers its own callers with a success. */

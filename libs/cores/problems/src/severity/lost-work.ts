@@ -29,6 +29,8 @@ export interface LostWork {
   readonly ofService?: number;
   /** So many clients are hurt, while several times as many use the series. It is absent if that is not known. */
   readonly ofManyClients?: number | undefined;
+  /** True if ten clients are hurt since the onset, by the loss of a tenth of the series. The ledger decides that. */
+  readonly isWidespread?: boolean | undefined;
   /** True if the count is that of a sample, so that far more work may be lost. */
   readonly isThinned?: boolean;
   /** True if the loss may be intended, or if the figures leave it in doubt. */
@@ -42,6 +44,7 @@ const MANY_REFUSALS = findLeast('rejected', 'replaced').count;
 /** The first row that applies decides. A loss that fits no row is a part. */
 const ROWS: readonly (readonly [applies: (lost: LostWork) => boolean, extent: Extent])[] = [
   [({ isInDoubt = false }) => isInDoubt, 'part'],
+  [({ isWidespread = false }) => isWidespread, 'outage'],
   // A few refusals may be the mistakes of users, so it takes more of them, and of their clients, than of failures.
   [
     ({ count, isFailure, isThinned }) => count < (isFailure ? (isThinned ? FAILURES_MIN : HANDFUL) : MANY_REFUSALS),
@@ -75,14 +78,15 @@ export function rateLoss(symptoms: readonly LossSymptom[], wasOutage: boolean, f
   // Work that only may be absent, or that meets an error which is not proven to be new, is not known to be lost.
   const isUnproven = symptoms.every(({ isMaterial, isInDoubt }) => !isMaterial && isInDoubt);
   if (isUnproven && (form === 'caught' || form === 'absent')) return { key, kind: 'none' };
-  const count = first.form === 'failed' && first.isOnTop ? 0 : sumBy(symptoms, ({ loss }) => loss.lost);
+  const isOnTop = first.form === 'failed' && first.isOnTop;
+  const count = isOnTop ? 0 : sumBy(symptoms, ({ loss }) => loss.lost);
   const share = Math.min(
     1,
     sumBy(symptoms, ({ loss }) => loss.share),
   );
   // The share of a window varies too much for any leeway.
   const leeway = wasOutage && form !== 'failed' ? OUTAGE_KEPT : 1;
-  const pages = isOutage({
+  const lost: LostWork = {
     count,
     isFailure: form !== 'rejected',
     isThinned: hasPartialCounts(first.service.expected, facts),
@@ -90,8 +94,10 @@ export function rateLoss(symptoms: readonly LossSymptom[], wasOutage: boolean, f
     ofService: form === 'failed' ? 0 : shareOfService / leeway,
     ofManyClients: first.loss.clients?.ofMany,
     isInDoubt: symptoms.every(({ isInDoubt }) => isInDoubt),
-  });
-  const kind = HARMS[form][pages ? 'outage' : 'part'];
+  };
+  const pages = isOutage({ ...lost, isWidespread: !isOnTop && first.loss.isWidespread });
+  const isPartOfSeries = pages && form === 'failed' && !isOutage(lost);
+  const kind = isPartOfSeries ? 'part-fails' : HARMS[form][pages ? 'outage' : 'part'];
   // Unfinished requests belong to no route, and only the totals of the service say which share they are.
   if (route === UNFINISHED_REQUESTS) return { key, kind: pages ? 'work-hangs' : kind };
   return { key, route, kind, lostShare: count < HANDFUL ? 0 : share };

@@ -10,7 +10,9 @@ import {
   type Loss,
   MANY_FAILURES,
   NEARLY_ALL,
+  OUTAGE_SHARE,
   PERIOD,
+  WINDOW_MS,
 } from '@muster/reports';
 import { convertToUnixMs } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
@@ -53,8 +55,9 @@ export function findGradualFailures(
       service.expected.find(({ nodeId }) => nodeId === ledger.failures.leading?.nodeId) ?? service.expected[0];
     const ofRoute = inWindow.filter((symptom) => symptom.route === route);
     if (!loss || !member || ofRoute.some(({ isMaterial }) => isMaterial) || isNowRejected(ledger, all)) return [];
-    // If most of the work has failed, the last seconds show its repair sooner.
-    if (loss.share > 1 / 2 && !ofRoute.some(({ failures }) => failures.streak > 0)) return [];
+    // Members report in turns, so the first seconds after a change mix the work from before and after it.
+    if (loss.latest.ms < WINDOW_MS) return [];
+    if (showsRepairInWindow(loss) && !ofRoute.some(({ failures }) => failures.streak > 0)) return [];
     const isPartOfAll = isInTotals(route) && loss.share >= spreadShare / 2;
     const isMaterial = loss.isLasting || isPartOfAll || isFollowed(route, ledger);
     if (!isMaterial && (loss.isDoubtful || loss.sinceMs < FAILURES_MIN * PERIOD.ms)) return [];
@@ -87,6 +90,10 @@ export function findGradualFailures(
   });
   return symptoms.sort((a, b) => b.loss.lost - a.loss.lost).slice(0, ROUTES_MAX);
 }
+
+/** If most of the work of a busy route has failed, or nearly all of any, one success shows the repair sooner than the ledger. */
+const showsRepairInWindow = (loss: Loss): boolean =>
+  loss.share >= OUTAGE_SHARE || (loss.share > 1 / 2 && computeLostRate(loss) * WINDOW_MS >= FAILURES_MIN);
 
 const isOfOneClient = ({ clients }: Loss, inWindow: readonly WorkSymptom[]): boolean =>
   clients?.ofMany === 1 || inWindow.some(({ isOnTop }) => isOnTop);

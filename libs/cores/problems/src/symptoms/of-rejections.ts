@@ -56,17 +56,21 @@ export function findRejections(baselines: BaselinesView, service: Service, conte
         ? explainsAll && ofRoutes.some(({ route }) => isGraphqlField(route))
         : isGraphqlField(rejected.route),
       shareOfService: explainsAll || isWhole ? shareOfService : 0,
-      isMaterial: rejected.loss.isLasting,
+      isMaterial: isMaterial(rejected),
       isInDoubt: mayBeIntended(rejected, routeCount, service, context),
     };
   });
 }
 
+/** Neither a swarm nor a sell-out brings a failed call or a bug, so refusals with one need not have replaced good work. */
+const isMaterial = ({ loss, counted }: Rejected): boolean =>
+  loss.isLasting || (loss.isWidespread === true && counted !== undefined && isUnplanned(counted));
+
 function mayBeIntended(rejected: Rejected, routeCount: number, service: Service, { facts }: Context): boolean {
   const { route, status, loss, counted } = rejected;
   // A route that redirects permanently may have moved to another host, where its users are still served.
   if (route !== ANY_ROUTE && isPermanentRedirect(status)) return true;
-  if (!loss.isLasting && loss.share < NEARLY_ALL) return true;
+  if (!isMaterial(rejected) && loss.share < NEARLY_ALL) return true;
   // So few requests may all come from one browser tab whose session has ended.
   const isQuiet = loss.expected / loss.sinceMs < FAILURES_MIN / WINDOW_MS;
   const mayBeOneUser = status === UNAUTHORIZED && isQuiet && loss.clients === undefined;

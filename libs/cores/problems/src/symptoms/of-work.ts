@@ -144,10 +144,11 @@ function findInWindow(service: Service, context: Context): WorkSymptom[] {
         established.has(report),
       ];
       const good = Math.max(0, report.n - lost);
+      const isWidespread = sinceOnset?.isWidespread === true;
       return {
         kind: 'loss',
         form: 'failed',
-        loss: { sinceMs, good, lost, share: (share * lost) / failed, isLasting: isEstablished, clients },
+        loss: { sinceMs, good, lost, share: (share * lost) / failed, isLasting: isEstablished, isWidespread, clients },
         key: service.key,
         service,
         ...report,

@@ -25,6 +25,7 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: re
     route
       ? `Most ${chooseWorkNoun(route)}s are failing for ${formatWork(route)} in ${name}.`
       : `Most requests to ${name} are failing.`,
+  'part-fails': formatFailingPart,
   'requests-rejected': formatRejected,
   'replies-missing': (name, { lostShare = 1 }) =>
     `${formatShare(lostShare)} of these messages from ${name} get no reply.`,
@@ -61,6 +62,12 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: re
   'was-blind': () => 'Failures that began and ended in that time were not reported. Muster is watching again.',
   none: () => 'Muster sees no harm to users so far.',
 };
+
+function formatFailingPart(name: string, { route = '' }: Harm, symptoms: readonly Symptom[]): string {
+  const { sinceOnset } = filterByKind('failed', symptoms).find((symptom) => symptom.route === route) ?? {};
+  const part = sinceOnset ? `${formatShare(sinceOnset.latest.failed / sinceOnset.latest.count)} of` : 'Many';
+  return `${part} ${chooseWorkNoun(route)}s are failing for ${formatWork(route)} in ${name}.`;
+}
 
 function formatRejected(name: string, { route }: Harm, symptoms: readonly Symptom[]): string {
   const rejected = filterByKind('rejected', symptoms).find((symptom) => !route || symptom.route === route);

@@ -4,12 +4,14 @@
  */
 import {
   CLEAR_SHARE,
+  CLIENTS,
   CONFIRMS_FROM,
   ORDINARY_SHARE,
   RISE,
   SHARE_CHANGED_FROM,
   TRAFFIC_DRIFT,
   UNLIKELY,
+  WIDESPREAD,
 } from '../policy/index.js';
 
 export interface Tally {
@@ -77,6 +79,22 @@ export function findChange(steps: readonly Tally[], ratioMin: number): number {
 export function exceedsShare(tally: Tally, usualShare: number): boolean {
   const hasGrown = tally.failed >= computeGrownShare(usualShare) * tally.count;
   return hasGrown && computeBinomialRatio(tally, usualShare) >= UNLIKELY;
+}
+
+/**
+ * True if the share of failures is clearly no small one, and clearly higher than in the history, which may be short.
+ * Each failure of the history was a further chance for a false alarm, so a series that has had many needs more evidence.
+ */
+export function exceedsHistory(tally: Tally, history: Tally): boolean {
+  const usualShare = computeTallyShare(history);
+  const likelyShare = Math.min((history.failed + RISE.unseen) / history.count, usualShare + RISE.more);
+  const needed = Math.min(UNLIKELY, CLIENTS.evidence + Math.log(1 + history.failed));
+  return (
+    tally.failed >= computeGrownShare(usualShare) * tally.count &&
+    compareShares(tally, history) >= WIDESPREAD.historyFrom &&
+    computeBinomialRatio(tally, WIDESPREAD.leastShare) >= WIDESPREAD.leastFrom &&
+    computeBinomialRatio(tally, likelyShare) >= needed
+  );
 }
 
 /**

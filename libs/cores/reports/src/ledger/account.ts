@@ -4,7 +4,7 @@
  * form only says what it counts as lost, what is usual, and which evidence it has.
  */
 import { WINDOW_MS } from './window.js';
-import { computeTallyShare, type Tally } from '../learning/chance.js';
+import { computeTallyShare, exceedsCount, exceedsHistory, type Tally } from '../learning/chance.js';
 import { addFading } from '../learning/fading-sum.js';
 import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
 import {
@@ -18,20 +18,24 @@ import {
   REPLACED,
   SHARE_CHANGED_FROM,
   STOPPED,
+  WIDESPREAD,
 } from '../policy/index.js';
 import type { HurtClients } from './hurt-clients.js';
 import type { Form, Loss, Toll } from './loss.js';
 import { Plateau, type Step } from './plateau.js';
-import { isLoss, type Measure } from './table.js';
+import { findLeast, isLoss, type Measure } from './table.js';
 
 /** Evidence is measured on the held work, unless it brings figures of its own. */
 export type Weighed = Finding | readonly (Pick<Measure, 'evidence'> & Partial<Measure>)[];
+
+const WIDESPREAD_SHARE = findLeast('failed', 'hurt').share;
 
 export abstract class Account<S extends Step> {
   /** This work has ended since the onset, and is not learned yet. */
   held: S | undefined;
   /** This share of the good work is being lost at present. A pause in the loss does not change it. */
   share = 0;
+  isWidespread = false;
   clients: HurtClients<S> | undefined;
   toll: Toll | undefined;
   /** True if the loss has seemed to be over, and has come back. */
@@ -64,6 +68,11 @@ export abstract class Account<S extends Step> {
 
   abstract get usualShare(): number;
 
+  /** Counts the work from before the onset, and how much of it was lost in this form. */
+  protected get history(): Tally {
+    return { count: 0, failed: 0 };
+  }
+
   /** Work is held back while at least this share of the good work is lost. */
   protected abstract get leastShare(): number;
 
@@ -74,6 +83,11 @@ export abstract class Account<S extends Step> {
   protected abstract isBeyondChance(held: S): boolean;
 
   protected abstract weigh(held: S): Weighed;
+
+  /** Says how many of those who have asked for the `lost` pieces of that work are known to be hurt. */
+  protected countHurt(_work: S, _lost: number): number {
+    return 0;
+  }
 
   /** Returns the share of the good work that is lost, beyond the usual share. */
   protected measureShare(step: S): number {
@@ -89,7 +103,8 @@ export abstract class Account<S extends Step> {
     const { count, failed } = this.tally(held);
     const lost = Math.round(Math.max(0, failed - this.usualShare * count));
     const figures = { sinceMs: held.ms, good: Math.round(count - failed), lost, share: this.share };
-    return { ...figures, toll: this.toll, isLasting: this.isOpen, clients: this.clients?.describe(failed, count) };
+    const { toll, isOpen: isLasting, isWidespread } = this;
+    return { ...figures, toll, isLasting, isWidespread, clients: this.clients?.describe(failed, count) };
   }
 
   /** Returns what must become of the work that was held, including this step. */
@@ -102,6 +117,7 @@ export abstract class Account<S extends Step> {
     // Ordinary errors may have been held by chance before the loss began. The onset is then the later change.
     else if (change === 'rise' && !isEstablished) this.held = { ...this.plateau.total };
     else addFading(this.held, step);
+    this.isWidespread = this.judgeSpread(this.held, step);
     const finding = this.isOpen ? this.judgeEnd(this.held) : this.judge(this.held, pauseMs);
     const { held } = this;
     if (!isEstablished) this.toll &&= Object.assign(this.toll, { lost: 0, count: 0 });
@@ -158,6 +174,25 @@ export abstract class Account<S extends Step> {
     return 'usual';
   }
 
+  /** Only a step that loses work can make a loss widespread, so that nothing becomes worse after its repair. */
+  private judgeSpread(held: S, step: S): boolean {
+    if (!this.isWidespread && this.tally(step).failed === 0) return false;
+    const { latest } = this;
+    if (this.measureShare(latest) < WIDESPREAD.leastShare) return false;
+    if (this.isWidespread || this.hurtsMany(held)) return true;
+    // A small loss may have grown. Its latest work is tested again and again, so chance must not explain the share.
+    const { count } = this.tally(latest);
+    return exceedsCount(this.measureShare(latest) * count, WIDESPREAD_SHARE * count) && this.hurtsMany(latest);
+  }
+
+  private hurtsMany(work: S): boolean {
+    const tally = this.tally(work);
+    const share = this.measureShare(work);
+    if (share < WIDESPREAD_SHARE || !exceedsHistory(tally, this.history)) return false;
+    const count = this.countHurt(work, Math.round(tally.failed - this.usualShare * tally.count));
+    return isLoss(this.form, { evidence: 'hurt', count, share, ms: work.ms });
+  }
+
   /** Usual errors go on after a repair, so later work counts only once it has lost more than they explain. */
   private countToll(held: S): void {
     const { count, failed } = this.tally(held);
@@ -197,7 +232,7 @@ export abstract class Account<S extends Step> {
     this.held = this.toll = undefined;
     this.openingShare = Infinity;
     this.share = this.endingPauseMs = 0;
-    this.isInBursts = false;
+    this.isInBursts = this.isWidespread = false;
     this.clients?.forgetLoss();
   }
 }

@@ -53,6 +53,8 @@ export interface FailedLoss extends Loss {
 export interface FailureRules {
   /** Returns further evidence for the held failures, by which they meet an earlier row of the table. */
   weigh(held: Readonly<Period>, account: FailedWork): Evidence | undefined;
+  /** True if failures whose clients are not known may all be those of one. Without it, each piece counts as a client. */
+  mayBeRetries?(work: Readonly<Period>, account: FailedWork): boolean;
   readonly goodPerMs: number;
 }
 
@@ -234,6 +236,17 @@ export class FailedWork extends Account<Period> {
     return this.rules?.goodPerMs ?? 0;
   }
 
+  protected override get history(): Tally {
+    return this.usual;
+  }
+
+  protected override countHurt(work: Period, lost: number): number {
+    const { count, failed } = this.held ?? work;
+    const hurt = this.clients?.estimateHurt(failed, count);
+    if (hurt !== undefined) return Math.min(hurt, lost);
+    return this.rules?.mayBeRetries?.(work, this) ? 0 : lost;
+  }
+
   protected get leastShare(): number {
     // A share that was measured on little work may be too low by chance, so a few unseen failures are added.
     const uncertainUpTo = Math.min(this.firstShareMax, computeGrownShare(this.likelyShare));
@@ -245,12 +258,17 @@ export class FailedWork extends Account<Period> {
     return exceedsShare(held, this.isLearned ? Math.min(this.likelyShare, this.usualShare + RISE.more) : RISE.more);
   }
 
-  /** The first share is learned from a whole period, because a few requests give it only by chance. */
+  /**
+   * The first share is learned from a whole period, because a few requests give it only by chance. A rare series would
+   * then have no history for hours, so less is enough if none of it has failed.
+   */
   protected override judgeSmall(held: Period): Finding {
-    return this.isLearned || isPeriod(held) ? 'usual' : 'doubtful';
+    const isFlawless = held.failed === 0 && held.count >= PLATEAU.least && held.ms >= PERIOD.ms;
+    return this.isLearned || isPeriod(held) || isFlawless ? 'usual' : 'doubtful';
   }
 
   protected weigh(held: Period): Weighed {
+    if (this.isWidespread) return [{ evidence: 'hurt' }];
     // The proof may be complete only after the repair, and then opens no loss.
     if (!this.isBeyondChance(held) || this.hasStoppedFailing) return 'doubtful';
     const further = this.isLearned ? this.rules?.weigh(held, this) : undefined;

@@ -46,7 +46,7 @@ export class HurtClients<S extends Step> {
   /** These clients wait for the counts of their work, which members send in turns. */
   private early: Losers | undefined;
   private ofLoss: Losers | undefined;
-  /** These clients have lately been counted. The older half is forgotten every few minutes. */
+  /** These clients have lately been counted. The older half is forgotten every few minutes, but not during a rise. */
   private counted: { all: ClientSketch; newer: ClientSketch; ms: number } | undefined;
   /** This exists while the sum is above zero. `lastingMs` ends at the latest lost work. */
   private rise: { work: S; losers: Losers; clients: number; sum: number; lastingMs: number } | undefined;
@@ -74,6 +74,15 @@ export class HurtClients<S extends Step> {
     const usualCount = (this.usual.clients * count) / Math.max(1, this.usual.count);
     const byChance = Math.min(RISE.unseen, Math.round(RISE.harmlessTimes * usualCount));
     return { hurt, ofMany: served >= HANDFUL * hurt ? Math.max(1, hurt - byChance) : undefined };
+  }
+
+  /**
+   * Estimates how many clients have lost the `lost` pieces, or returns undefined if they are not told apart. The work of
+   * members that name no clients is taken to have as many for each piece, so that such members make nothing milder.
+   */
+  estimateHurt(lost: number, count: number): number | undefined {
+    const hurt = this.describe(lost, count)?.hurt;
+    return hurt && hurt * Math.max(1, lost / ((this.ofLoss?.n ?? 0) + (this.early?.n ?? 0)));
   }
 
   /** Returns the number of clients that have shown the loss. */
@@ -121,7 +130,9 @@ export class HurtClients<S extends Step> {
     if (losers !== undefined) rise.lastingMs = rise.work.ms;
     const tally = series.tally(rise.work);
     if (rise.sum >= needed && this.isLoss(tally, series)) return rise.work;
-    if (rise.sum > 0 && this.usual.count >= PERIOD.count && rise.work.ms < PLATEAU.ms) return undefined;
+    // Sessions expire and links die in spells, so refused clients prove a loss only if they come close together.
+    const isStale = series.form === 'rejected' && rise.work.ms >= PLATEAU.ms;
+    if (rise.sum > 0 && this.usual.count >= PERIOD.count && !isStale) return undefined;
     this.learn(tally.count, rise.clients, rise.work.ms);
     this.rise = undefined;
     return undefined;
@@ -152,7 +163,7 @@ export class HurtClients<S extends Step> {
   }
 
   private countNew(losers: Losers | undefined, ms: number): number {
-    if (this.counted !== undefined && (this.counted.ms += ms) >= PLATEAU.ms) {
+    if (this.counted !== undefined && this.rise === undefined && (this.counted.ms += ms) >= PLATEAU.ms) {
       const { newer } = this.counted;
       this.counted = newer.count === 0 ? undefined : { all: newer, newer: new ClientSketch(), ms: 0 };
     }

@@ -5,7 +5,7 @@
 import { type Figures, countFailuresOrStreak, sumBy, WINDOW_MS } from './window.js';
 import { computeMisfit, computeTallyShare, fallsShort, isFarBelow } from '../learning/chance.js';
 import { FAILURES_MIN, HANDFUL, LAST_FAILURE_MS, PERIOD, RETRIES } from '../policy/index.js';
-import { isJob, isRequest, isTarget } from './routes.js';
+import { isInTotals, isJob, isRequest, isTarget } from './routes.js';
 import { FailedWork, type FailureRules, type Period, type StoredFailures } from './failed-work.js';
 import { type Company, GoodWork } from './good-work.js';
 import { HurtClients, type Losers, type UsualClients } from './hurt-clients.js';
@@ -42,7 +42,10 @@ export class Ledger implements FailureRules {
   /** These counts are whole numbers in an object of their own shape, which V8 stores in less memory. */
   private readonly step = { succeeded: 0, failed: 0, redirected: 0, refused: 0 };
 
-  constructor(name: string, stored?: StoredLedger) {
+  constructor(
+    private readonly name: string,
+    stored?: StoredLedger,
+  ) {
     const { failures, answers, steadiness, clients, visitSize } = stored ?? {};
     this.failures = new FailedWork('failed', failures);
     this.isOfRequests = isRequest(name);
@@ -85,12 +88,22 @@ export class Ledger implements FailureRules {
     return goodWork.usual.countGood(step) + (goodWork.rejection ? goodWork.usual.countRejected(step) : 0);
   }
 
-  /** A new error has replaced good work if the usual rate fits all work better than it fits the successes alone. */
-  weigh({ count, failed, ms }: Period, failures: FailedWork): Evidence | undefined {
-    const usualGood = this.goodPerMs * ms;
-    if (usualGood === 0 || !failures.hasNewError || !failures.isFailingWithin(LAST_FAILURE_MS.from)) return undefined;
-    const misfitIfAdditional = computeMisfit(count - failed, usualGood);
-    return misfitIfAdditional > computeMisfit(count * (1 - failures.usualShare), usualGood) ? 'replaced' : undefined;
+  weigh(held: Period, failures: FailedWork): Evidence | undefined {
+    const isNew = this.isOfRequests && failures.hasNewError && failures.isFailingWithin(LAST_FAILURE_MS.from);
+    return isNew && this.hasReplacedGoodWork(held) ? 'replaced' : undefined;
+  }
+
+  /**
+   * A client's retries come in addition to the usual successes, and end within minutes. Those of one record hold up the
+   * records behind it, so only their end shows them. A queue retries for as long as jobs fail, and a scheduled job
+   * repeats its work with each run.
+   */
+  mayBeRetries(work: Period): boolean {
+    const { name } = this;
+    if (this.goodWork === undefined) return isJob(name);
+    const [hasLasted, isReplaced] = [work.ms >= RETRIES.lastingMs, this.hasReplacedGoodWork(work)];
+    if (this.isOfRequests) return !hasLasted && !isReplaced;
+    return !hasLasted || (!isInTotals(name) && !isReplaced);
   }
 
   /**
@@ -124,7 +137,7 @@ export class Ledger implements FailureRules {
     const failed = sumBy(reports, ({ failures }) => failures?.failed);
     const expected = goodPerMs * WINDOW_MS;
     const isOfMany = Math.max(expected, failed) > RETRIES.countMax || (this.findClients(reports)?.hurt ?? 0) >= HANDFUL;
-    if (expected === 0 || isOfMany || this.hasLastingFailures()) return false;
+    if (expected === 0 || isOfMany || this.failures.isWidespread || this.hasLastingFailures()) return false;
 
     const looksLikeRetries = isBrief || isFarBelow(expected, Math.max(HANDFUL, count));
     const hasUsualSuccesses = !fallsShort(count - failed, expected);
@@ -171,6 +184,13 @@ export class Ledger implements FailureRules {
     failures.clients ??= new HurtClients(stored && { ...stored.failed });
     goodWork.clients ??= new HurtClients(stored && { ...stored.refused });
     return [failures.clients, goodWork.clients];
+  }
+
+  /** True if the usual rate fits all work better than it fits the successes alone. */
+  private hasReplacedGoodWork({ count, failed, ms }: Period): boolean {
+    const usualGood = this.goodWork?.expectGood(ms) ?? 0;
+    const all = count * (1 - this.failures.usualShare);
+    return usualGood > 0 && computeMisfit(count - failed, usualGood) > computeMisfit(all, usualGood);
   }
 
   /** Failures that have lasted have lowered the expected number of successes, so those would wrongly look usual. */

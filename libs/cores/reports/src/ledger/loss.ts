@@ -31,6 +31,8 @@ export interface Loss {
   readonly share: number;
   /** True once the loss has met a row of the table. Before that, it only helps to explain other symptoms. */
   readonly isLasting: boolean;
+  /** True from the time at which the loss has met the row `hurt`, for as long as it stays about as large. */
+  readonly isWidespread?: boolean;
   /** True if the figures could also come from chance, or from additional requests. */
   readonly isDoubtful?: boolean;
   /** It is undefined if members cannot tell who loses. */

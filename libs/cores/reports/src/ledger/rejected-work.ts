@@ -3,12 +3,22 @@
  * work, which `replacement.ts` weighs, or if they hurt many clients. Otherwise they are those of additional requests.
  */
 import { WINDOW_MS } from './window.js';
-import { computeDriftVariance, computeTallyShare, type Tally } from '../learning/chance.js';
+import { computeDriftVariance, computeTallyShare, isFarBelow, type Tally } from '../learning/chance.js';
 import type { Action, Finding } from '../learning/life-cycle.js';
-import { GROWN_TIMES, LAST_FAILURE_MS, PERIOD, PLATEAU, REPLACED, UNUSED } from '../policy/index.js';
+import {
+  GROWN_TIMES,
+  LAST_FAILURE_MS,
+  OUTAGE_SHARE,
+  PERIOD,
+  PLATEAU,
+  REPLACED,
+  RETRIES,
+  RISE,
+  UNUSED,
+} from '../policy/index.js';
 import { Account, type Weighed } from './account.js';
 import type { Loss } from './loss.js';
-import { type Replacement, weighReplacement } from './replacement.js';
+import { countAddedRejections, type Replacement, weighReplacement } from './replacement.js';
 import { findLeast } from './table.js';
 import { type Answers, countEnded, createAnswers, tallyRefusals, type UsualAnswers } from './usual-answers.js';
 
@@ -81,7 +91,8 @@ export class RejectedWork extends Account<Answers> {
     if (held === undefined || replacement === undefined) return undefined;
     const { hasGrown, isTotal, isRetried, evidence } = replacement;
     const isLikely = hasGrown && (isTotal || isRetried || evidence > 0) && !this.hurtsFew(held);
-    if (this.sinceRejectionMs >= LAST_FAILURE_MS.until || (!isOpen && !isLikely)) return undefined;
+    if (this.sinceRejectionMs >= LAST_FAILURE_MS.until || (!isOpen && !isLikely && !this.isWidespread))
+      return undefined;
     const loss = { ...this.describe(held), good: Math.round(this.usual.countGood(held)) };
     const expected = Math.max(loss.good, Math.min(replacement.expected, loss.good + loss.lost));
     const isReplaced = this.wasReplaced || !this.isOfClients;
@@ -109,6 +120,22 @@ export class RejectedWork extends Account<Answers> {
     return isOpenedByClients ? ['hold', this.held] : outcome;
   }
 
+  /** The usual answers fade within minutes, so on a rare route only those that were counted with clients go back far. */
+  protected override get history(): Tally {
+    const count = Math.max(countEnded(this.usual.counts), this.clients?.usual.count ?? 0);
+    return { count, failed: this.usualShare * count };
+  }
+
+  /** Where clients are not known, it takes more refusals, and a sign that they are not the retries of one client. */
+  protected override countHurt(work: Answers, lost: number): number {
+    const { count, failed } = this.tally(this.held ?? work);
+    const hurt = this.clients?.estimateHurt(failed, count);
+    if (this.isRedirect) return 0;
+    if (hurt !== undefined) return Math.min(hurt, lost);
+    const mayBeRetries = work.ms < RETRIES.lastingMs && (this.replacement?.evidence ?? 0) <= 0;
+    return lost < REJECTED_FROM.count || mayBeRetries ? 0 : lost;
+  }
+
   protected get leastShare(): number {
     return REJECTED_FROM.share;
   }
@@ -131,9 +158,10 @@ export class RejectedWork extends Account<Answers> {
   }
 
   protected weigh(held: Answers): Weighed {
+    if (this.refusesNearlyAll(held)) return [{ evidence: 'hurt' }];
     const replacement = weighReplacement(held, this.usual);
     const { hasGrown, rejected } = replacement;
-    if (held.ms >= REPLACED.heldMs && !hasGrown) return this.judgeSmall(held);
+    if (held.ms >= REPLACED.heldMs && !hasGrown && !this.isWidespread) return this.judgeSmall(held);
     // This is asked from the start, because the answer takes some time.
     if (hasGrown && this.isRedirect && this.rules.hasMoved(rejected / held.ms))
       return held.ms >= UNUSED.movedMs ? 'usual' : 'doubtful';
@@ -156,6 +184,20 @@ export class RejectedWork extends Account<Answers> {
     return usual.countRejected({ ...held, refused: 0 }) > 0 && countAdded('redirected') > countAdded('refused');
   }
 
+  /**
+   * True if those who are refused come about as often as the usual clients, and nearly nobody succeeds any more. A swarm
+   * comes far more often, so it is not mistaken for them while the usual clients pause.
+   */
+  private refusesNearlyAll(work: Answers): boolean {
+    const { usual } = this;
+    if (!this.isWidespread || this.rules.isWholeService) return false;
+    const hurt = this.describe(work).clients?.hurt ?? Infinity;
+    const expected = usual.expectGood(work.ms);
+    const isUsualDemand = Math.min(this.tally(work).failed, hurt * usual.visits.size) <= RISE.times * expected;
+    const isGone = this.measureShare(work) >= OUTAGE_SHARE && isFarBelow(usual.countGood(work), expected);
+    return isUsualDemand && isGone && countAddedRejections(work, usual) >= expected / 2;
+  }
+
   /** Only missing visits make a loss certain. If nothing at all has ended well, less evidence is enough. */
   private noteCertainty(held: Answers, { isTotal, evidence, expected }: Replacement): void {
     const { usual } = this;
@@ -163,9 +205,10 @@ export class RejectedWork extends Account<Answers> {
     // The evidence allows for the drift of the traffic already, which is all that varies on a busy route.
     const variance = Math.max(1, usual.visits.size / computeDriftVariance(expected));
     const isProven = evidence >= (good === 0 ? 1 : 2 * variance) * REPLACED.evidence;
+    const isNearlyAll = this.refusesNearlyAll(held);
     this.wasTotal ||= isTotal;
-    this.wasReplaced ||= isTotal || evidence >= REPLACED.evidence;
-    this.isCertain ||= isProven || (isTotal && (good === 0 || usual.haveVisitsVanished(good, expected)));
+    this.wasReplaced ||= isTotal || isNearlyAll || evidence >= REPLACED.evidence;
+    this.isCertain ||= isProven || isNearlyAll || (isTotal && (good === 0 || usual.haveVisitsVanished(good, expected)));
   }
 
   private reset(): void {

@@ -74,7 +74,7 @@ function listExpectations(answers: Answers, usual: UsualAnswers): number[] {
 }
 
 /** Rejections that have gone on at their usual rate have replaced nothing, even if they are all that is left. */
-const countAddedRejections = (answers: Answers, usual: UsualAnswers): number =>
+export const countAddedRejections = (answers: Answers, usual: UsualAnswers): number =>
   usual.countRejected(answers) - usual.expectAtLeast((counts) => usual.countRejected(counts), answers.ms);
 
 function hasGrown(answers: Answers, share: number, usual: UsualAnswers): boolean {

@@ -27,6 +27,8 @@ export type Evidence =
   | 'few-clients'
   /** More clients lose than chance explains. The row counts clients, and not their work. */
   | 'clients'
+  /** The series has lost clearly more since the onset than it ever did, at any pace. The row counts who is hurt. */
+  | 'hurt'
   /** The series hardly ever loses work in this way. */
   | 'new'
   /** The share is higher than chance explains. */
@@ -59,6 +61,8 @@ const TABLE: Readonly<Record<Form, readonly Row[]>> = {
     // These two rows are no higher than those of refusals, so that a loss is not sent later as 500s than as 404s.
     ['clients', 4, 0.02, 30_000],
     ['replaced', 20, 0.08, 55_000],
+    // A restart or a failover ends sooner.
+    ['hurt', 10, 0.1, 20_000],
     // The share of an error that is always there drifts, so its rise must last for minutes.
     ['share', 0, 0.02, 240_000],
   ],
@@ -66,6 +70,7 @@ const TABLE: Readonly<Record<Form, readonly Row[]>> = {
     // It takes less than this time to renew a token or to reload a proxy.
     ['vanished', 20, 0.75, 15_000],
     ['clients', 5, 0.02, 30_000],
+    ['hurt', 10, 0.1, 20_000],
     ['replaced', 20, 0.2, 30_000],
     ['replaced', 20, 0.08, 55_000],
     ['spread', 20, 0.08, 55_000],
@@ -76,6 +81,7 @@ const TABLE: Readonly<Record<Form, readonly Row[]>> = {
   caught: [['share', 10, 0.5, 20_000]],
   'dead-letters': [
     ['replaced', 20, 0.2, 30_000],
+    ['hurt', 10, 0.1, 20_000],
     ['new', 20, 0.2, 30_000],
     ['new', 20, 0.08, 55_000],
     ['share', 0, 0.02, 240_000],

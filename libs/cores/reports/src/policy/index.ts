@@ -114,7 +114,7 @@ export const EXTERNAL_HOSTS_MIN = 8;
  * - `silentMs`: the error of a member stands for this long without a report, because a pause in the work is no repair.
  * - `knownMs`: an error that was a problem stays known for this long, which spans the replacement of its member.
  * - `onTopMs`: an error that hits only additional requests is watched for this long. Then the usual rate is stale.
- * - `refusalsMs`: the errors behind refusals are kept for this long, which is longer than refusals take to be noticed.
+ * - `refusalsMs`: the errors behind refusals are read at least this far back, which is longer than refusals take to be noticed.
  * - `pauseMs`: a pause in the work counts as this long at most, so that a rarely used route keeps what it has learned.
  */
 export const CAUGHT = {

@@ -5,7 +5,7 @@
 import type { CountedError, ErrorCounts } from '@muster/contracts';
 import { sumBy } from '../window.js';
 import type { Loss } from '../loss.js';
-import { CAUGHT, CLEAR_SHARE } from '../../policy/index.js';
+import { CAUGHT, CLEAR_SHARE, HANDFUL } from '../../policy/index.js';
 import type { Tally } from '../../learning/chance.js';
 import { ErrorSeries, identifyError, type StoredErrorSeries } from './error-series.js';
 
@@ -92,7 +92,7 @@ export class ServiceErrors {
   expire(nowMs: number): void {
     for (const series of this.seriesByName.values()) series.expire(nowMs);
     for (const series of this.unusual) if (!series.hasEpisodes) this.unusual.delete(series);
-    this.refusals = this.refusals.filter(({ atMs }) => nowMs - atMs < CAUGHT.refusalsMs);
+    this.refusals = this.refusals.filter(({ atMs }) => nowMs - atMs < CAUGHT.silentMs);
   }
 
   listCaught(nowMs: number): CaughtError[] {
@@ -133,7 +133,8 @@ export class ServiceErrors {
     { lost, sinceMs }: Loss,
     nowMs: number,
   ): CountedError | undefined {
-    const recentMs = Math.min(sinceMs, CAUGHT.refusalsMs);
+    // On a rare route, the latest few refusals reach further back.
+    const recentMs = Math.min(sinceMs, Math.max(CAUGHT.refusalsMs, (HANDFUL * sinceMs) / lost));
     const recent = this.refusals.filter(({ atMs }) => nowMs - atMs < recentMs);
     // In a large service, the kept reports cover only the last seconds.
     const coveredMs = recent.length < REFUSALS_MAX ? recentMs : nowMs - (recent[0]?.atMs ?? nowMs);

@@ -9,7 +9,7 @@ import type { Property } from './property.js';
 
 export const checkStretch: Property = (seed, random) => {
   const setting = STAGES[seed % STAGES.length]!(seed, random);
-  const script = drawScript(random, setting.shares, drawMagnitude(random, 0.5, 4));
+  const script = drawScript(random, setting.shares, drawMagnitude(random, 0.3, 2));
   const slower = slowDown(script, pick(random, [3, 10, 30]));
   const stretched = random.chance(0.4) ? gatherInBursts(slower, pick(random, [3, 6])) : slower;
   // A loss of a few seconds need not page, so a loss that has only just begun is not due.
