@@ -30,6 +30,8 @@ export class Totals {
   private readonly parts = new Map<Toll, Part>();
   /** Holds one entry `CALLER CALLEE` for each two services of which the first depends on the second. */
   private readonly dependencies = new Set<string>();
+  /** Holds the services that have also lost work to another problem, so that only their routes say what is whose. */
+  private readonly shared = new Set<string>();
   private clients = 0;
   /** Trouble other than counted work, such as a member that is down, was last seen at this time. */
   private otherTroubleAtUnixMs = 0;
@@ -42,7 +44,8 @@ export class Totals {
   /** Call this method in each evaluation until the problem closes, because counts arrive some seconds late. */
   follow(key: string, incidents: readonly Incident[], context: Context): void {
     const { nowUnixMs } = context.facts;
-    const ofOthers = incidents.flatMap((other) => (other.key === key ? [] : filterByKind('failed', other.symptoms)));
+    for (const other of incidents)
+      if (other.key !== key) for (const failed of filterByKind('failed', other.symptoms)) this.shared.add(failed.key);
     const { symptoms = [], victims = [] } = incidents.find((incident) => incident.key === key) ?? {};
     for (const { link } of victims) this.dependencies.add(`${link.from.key} ${link.to.key}`);
     for (const symptom of symptoms) {
@@ -51,7 +54,7 @@ export class Totals {
       if (symptom.kind === 'loss' && !isHandler(symptom.route))
         this.clients = Math.max(this.clients, symptom.loss.clients?.hurt ?? 0);
       if (symptom.kind === 'loss' || symptom.kind === 'calls')
-        for (const [route, toll] of listTolls(symptom, ofOthers, context))
+        for (const [route, toll] of listTolls(symptom, this.shared, context))
           if (toll !== undefined) this.note(toll, route, symptom, context);
     }
     for (const [toll, part] of this.parts)
@@ -65,7 +68,7 @@ export class Totals {
     const calls = all.filter(({ route }) => isTarget(route));
     // Work that has caught its error has ended well, so it only shows for how long the trouble went on.
     const own = all.filter(({ route, form }) => !isTarget(route) && form !== 'caught');
-    const work = own.length === 0 ? calls : chooseParts(own);
+    const work = own.length === 0 ? calls : chooseParts(own, this.shared);
     const count = Math.round(work === calls ? sumLost(calls) : countOnce(work, calls, this.dependencies));
     if (count === 0 || (this.isPartial && count < (stored?.count ?? 0)))
       return stored && { lostWork: { count: stored.count, unit: stored.unit, isPartial: true } };
@@ -115,14 +118,14 @@ export class Totals {
 /** The failures of a whole service are counted sooner than those of its routes, and include routes that no report names. */
 function listTolls(
   symptom: LossSymptom | CallsSymptom,
-  failedOfOthers: readonly Symptom[],
+  shared: ReadonlySet<string>,
   { facts }: Context,
 ): (readonly [string, Toll | undefined])[] {
   const { series, ledger } = facts.reports?.baselines.get(symptom.service.name) ?? {};
   const read = (name: string) => [name, series?.get(name)?.ledger.failures.toll] as const;
   if (symptom.kind === 'calls') return symptom.calls.flatMap(({ to }) => (isTarget(to) ? [read(to)] : []));
   if (symptom.form !== 'failed') return [[symptom.route, symptom.loss.toll]];
-  const isAlone = isInTotals(symptom.route) && !failedOfOthers.some(({ key }) => key === symptom.key);
+  const isAlone = isInTotals(symptom.route) && !shared.has(symptom.key);
   return [read(symptom.route), [ANY_ROUTE, isAlone ? ledger?.all.failures.toll : undefined]];
 }
 
@@ -140,31 +143,50 @@ function hidesLostWork(symptom: Symptom): boolean {
 }
 
 /** For each service and form, takes either the count of the whole service or those of its routes. */
-const chooseParts = (parts: readonly Part[]): Part[] =>
+const chooseParts = (parts: readonly Part[], shared: ReadonlySet<string>): Part[] =>
   [...Map.groupBy(parts, ({ key, form, route }) => `${key} ${form} ${isInTotals(route)}`).values()].flatMap((group) => {
     const whole = group.filter(({ route }) => route === ANY_ROUTE);
     const routes = group.filter(({ route }) => route !== ANY_ROUTE);
+    if (routes[0]?.form === 'failed' && shared.has(routes[0].key)) return routes;
     // The usual refusals of all other routes blur the count of the service, so one route that rejects says it better.
     const times = group[0]?.form === 'rejected' && new Set(routes.map(({ route }) => route)).size === 1 ? 3 : 0.9;
     return sumLost(whole) >= times * sumLost(routes) ? whole : routes;
   });
 
-/** What a service loses for a caller that loses work too, including retries, is counted only at that caller. */
+/** The error that sends a record to a topic of dead letters is the same loss as that record. */
+function countOwn(parts: readonly Part[]): number {
+  const deadLetters = sumLost(parts.filter(({ form }) => form === 'dead-letters'));
+  return Math.max(deadLetters, sumLost(parts) - deadLetters);
+}
+
+/**
+ * What a service loses for a caller that loses work too, including retries, is counted only at that caller. That is the
+ * caller's failed calls to it. A refusal fails no call, so a loss that none of the caller's failed calls explains is
+ * taken, once, from the other services that it depends on.
+ */
 function countOnce(work: readonly Part[], calls: readonly Part[], dependencies: ReadonlySet<string>): number {
-  const byService = Map.groupBy(work, ({ key }) => key);
-  const countOwn = (parts: readonly Part[]): number => {
-    // The error that sends a record to a topic of dead letters is the same loss as that record.
-    const deadLetters = sumLost(parts.filter(({ form }) => form === 'dead-letters'));
-    return Math.max(deadLetters, sumLost(parts) - deadLetters);
+  const lostBy = new Map([...Map.groupBy(work, ({ key }) => key)].map(([key, parts]) => [key, countOwn(parts)]));
+  const left = new Map(lostBy);
+  const take = (callee: string, most: number): number => {
+    const taken = Math.min(left.get(callee) ?? 0, most);
+    left.set(callee, (left.get(callee) ?? 0) - taken);
+    return taken;
   };
-  return sumBy([...byService], ([key, parts]) => {
-    const ofCallers = sumBy([...byService], ([caller, ofCaller]) => {
-      const failedCalls = sumLost(calls.filter((part) => part.key === caller && part.target === key));
-      const isCaller = failedCalls > 0 || dependencies.has(`${caller} ${key}`);
-      return isCaller && caller !== key ? Math.max(failedCalls, countOwn(ofCaller)) : 0;
-    });
-    return Math.max(0, countOwn(parts) - ofCallers);
-  });
+  for (const [caller, lost] of lostBy) {
+    const ofCaller = calls.filter(({ key }) => key === caller);
+    let unexplained = Math.max(0, lost - sumLost(ofCaller));
+    for (const callee of lostBy.keys()) {
+      const failedCalls = sumLost(ofCaller.filter(({ target }) => target === callee));
+      if (callee === caller) continue;
+      if (failedCalls > 0) take(callee, failedCalls);
+      else if (dependencies.has(`${caller} ${callee}`)) unexplained -= take(callee, unexplained);
+    }
+  }
+  // In a cycle of calls, each service would leave all its loss to the other.
+  return Math.max(
+    sumBy([...left.values()], (lost) => lost),
+    Math.min(...lostBy.values()),
+  );
 }
 
 /** A consumer may try one message many times, so its failures count attempts. */

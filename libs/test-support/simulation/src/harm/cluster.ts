@@ -124,8 +124,8 @@ export class Cluster {
     });
   }
 
-  /** Each request goes to a random member of the hop. */
-  private deal(hop: number, work: Work, count: number, step: Period, clients: Clients): void {
+  /** Gives work to one hop alone. Each request goes to a random member of it. */
+  deal(hop: number, work: Work, count: number, step: Period, clients: Clients): void {
     const members = this.members[hop]!;
     for (let at = 0, left = count; left > 0; at++) {
       const part = at === members.length - 1 ? left : this.random.binomial(left, 1 / (members.length - at));

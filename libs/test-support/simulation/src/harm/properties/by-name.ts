@@ -3,6 +3,7 @@ import { checkBrowsing } from './browsing.js';
 import { checkDilution } from './dilution.js';
 import { checkDisguise } from './disguise.js';
 import { checkMonotony } from './monotony.js';
+import { checkOnce } from './once.js';
 import type { Property } from './property.js';
 import { checkQuiet } from './quiet.js';
 import { checkRestraint } from './restraint.js';
@@ -16,6 +17,7 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
   dilution: checkDilution,
   disguise: checkDisguise,
   monotony: checkMonotony,
+  once: checkOnce,
   quiet: checkQuiet,
   restraint: checkRestraint,
   return: checkReturn,
