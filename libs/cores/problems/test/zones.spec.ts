@@ -66,6 +66,16 @@ test('silence in all zones is one problem of the cluster', () => {
   expect(world.sent).toEqual(['opened cluster/silence']);
 });
 
+test('without zones, the title of a mass failure names no service that is whole', () => {
+  const world = new World();
+  const lost = ['cart', 'mail'].flatMap((service) => world.add(service, 6, { zone: 'default' }));
+  world.add('billing', 2, { zone: 'default' });
+  world.set(lost, 'SUSPECT', SILENCE);
+  brakeOn(world, 'default', lost);
+  world.run(60);
+  expect(world.open.map(({ title }) => title)).toEqual(['All 12 members of cart and mail stopped sending heartbeats']);
+});
+
 test('a service that crashes everywhere is no problem of the zones that it fills', () => {
   const world = new World();
   for (const zone of ['a', 'b']) {

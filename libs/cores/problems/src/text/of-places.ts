@@ -5,6 +5,7 @@ import { listServiceNames, type Watched } from '../input/facts.js';
 import { isBack, readLastWords } from '../input/prose.js';
 import { isLostSilently } from '../links/by-place.js';
 import { listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
+import { NO_ZONE } from '../topology/members.js';
 import { COORDINATOR, type Topology } from '../topology/topology.js';
 import { blameZone, nameTrait } from '../verdict/suspects.js';
 import { chooseVerb, formatSharedTrait, joinSentences, listNodeIds, quoteStored } from './phrases.js';
@@ -19,8 +20,11 @@ const formatPart = (count: number, total: number): string =>
     : `${formatNumber(count)} of ${formatCount(total, 'member')}`;
 
 export const wordZone: Wording<'zone'> = ({ zone, members, lost, back, isBraked, isCutOff }, { topology }) => {
-  const { kind, name } = blameZone(zone, members);
-  const lostPart = formatPart(lost.length, members.length);
+  // Members without a zone are named by their services, of which only those with a loss belong in a title.
+  const hit = new Set([...lost, ...back].map(({ service }) => service));
+  const named = zone === NO_ZONE ? members.filter(({ service }) => hit.has(service)) : members;
+  const { kind, name } = blameZone(zone, named);
+  const lostPart = formatPart(lost.length, named.length);
   const are = chooseVerb(lost.length, 'is', 'are');
   const hasNothingToPointTo = kind === 'unknown' && lost.every((member) => readLastWords(member) === '');
   if (back.length > lost.length)

@@ -28,6 +28,7 @@ import {
   sumBy,
   type Target,
   findCommonestFailure,
+  isDestination,
 } from '@muster/reports';
 import { isBadGateway, isErrorStatus } from '../input/errors.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
@@ -248,7 +249,7 @@ export const wordMessages: Wording<'messages'> = ({ service: { name }, target, s
   const senders = formatNames(listCallingServices(target.failing));
   if (refusals !== undefined) return wordRefusals(name, senders, target, refusals);
   const isWaiting = symptoms.some((calls) => calls.isWaiting);
-  const isDirect = target.failing.some(({ peer }) => peer !== undefined);
+  const isDirect = target.failing.some(({ to, peer }) => peer !== undefined || !isDestination(to));
   const way = isDirect ? `the network from ${senders} to it` : 'its subscription and the broker';
   return {
     title: `Messages from ${senders} to ${name} ${isWaiting ? 'get no reply' : 'are failing'}`,
