@@ -57,6 +57,25 @@ test("gRPC, Muster's client and the connections of an unknown driver are counted
   expect(linesOf(beat)).toEqual(['grpc INTERNAL', 'muster VIEW_UNKNOWN', 'tcp ECONNREFUSED']);
 });
 
+test('an answer beyond the size limit of gRPC fails its call, and a request beyond it does not', async () => {
+  const program = await run(`${TOOLS} import grpc from '@grpc/grpc-js';
+    const same = (bytes) => bytes, large = Buffer.alloc(5_000_000);
+    const clientOf = async (reply) => {
+      const server = new grpc.Server();
+      server.register('/a/b', (_, answer) => answer(null, reply), same, same, 'unary');
+      const port = await new Promise((go) => server.bindAsync('127.0.0.1:0', grpc.ServerCredentials.createInsecure(), (_, port) => go(port)));
+      return new grpc.Client('127.0.0.1:' + port, grpc.credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
+    };
+    const [refusing, answering] = [await clientOf(Buffer.from('x')), await clientOf(large)];
+    const call = (client, request) => new Promise((go) => client.makeUnaryRequest('/a/b', same, same, request, go));
+    ${STARTED}
+    repeat(() => call(refusing, large).then(() => call(answering, Buffer.from('x'))));`);
+  const beat = await program.beat((one) => callsOf(one).some(({ failures }) => failures));
+  expect(callsOf(beat).flatMap(({ failures }) => failures?.error ?? [])).toEqual([
+    expect.stringContaining('larger than max (5000000 bytes vs 4194304 bytes)'),
+  ]);
+});
+
 test.each([
   ['a socket', "require('node:net').connect(port, '127.0.0.1')"],
   ['a request', "require('node:http').get('http://127.0.0.1:' + port)"],

@@ -73,7 +73,7 @@ const COMMON = `
   supplied support supported sure sync system table tables target task template temporarily temporary text than that
   the then there these they this thread through time times to too topic topics transacting transport tried trigger
   true trusted try trying type types under unique until up update updating upgrade upload usage use used user username
-  using valid value values varying version via view views wait waiting want warning was wasn't were when where whether
+  using valid value values varying version via view views vs wait waiting want warning was wasn't were when where whether
   which while whitespace with within without won't worker would write writes writing written wrong yet you your zero zone`;
 
 /** The error codes of the system, and those of libraries that look like them. A shape cannot tell them from a name in capitals. */

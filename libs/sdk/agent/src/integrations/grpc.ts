@@ -18,6 +18,7 @@ interface Channel {
 }
 
 const CANCELLED = 1;
+const RESOURCE_EXHAUSTED = 8;
 const READY = 2;
 const PEER_EVERY_MS = 1000;
 /** A channel that the program has closed is in this state. It fails calls that have not started as `UNAVAILABLE`. */
@@ -45,6 +46,17 @@ function notePeer(channel: Channel, made: { getPeer(): string }, { target }: Cal
   if (ip !== undefined) CallTable.current?.socketsTo(target.address).leadTo([ip]);
 }
 
+/**
+ * An answer beyond a limit of size fails the call, although its status is otherwise a refusal, as of a request that is
+ * too large. The client's own status has no metadata. The sizes get their unit, because bare numbers are redacted.
+ */
+function whyAnswerIsTooLarge(details: string, metadata: unknown): string | undefined {
+  const isOwn = (): boolean => Object.keys((metadata as { getMap(): object }).getMap()).length === 0;
+  const isAnswer =
+    details.startsWith('Sent message larger') || (/^Received message .*larger than/.test(details) && isOwn());
+  return isAnswer ? details.replaceAll(/\d+/g, '$& bytes') : undefined;
+}
+
 function patch(exports: unknown): void {
   observeGrpcServer(prototypeOf(exports, 'Server'));
   after(prototypeOf(exports, 'Channel'), 'createCall', (made: { getPeer(): string }, channel: Channel, [method]) => {
@@ -56,7 +68,10 @@ function patch(exports: unknown): void {
         const fault = GRPC_FAULTS.get(code);
         const step = fault === undefined ? undefined : stepOf(channel, String(details));
         notePeer(channel, made, call);
+        const tooLarge = code === RESOURCE_EXHAUSTED ? whyAnswerIsTooLarge(String(details), metadata) : undefined;
         if (code === CANCELLED) call.drop();
+        else if (tooLarge !== undefined)
+          call.end({ class: 'remote', code: 'RESOURCE_EXHAUSTED', error: tooLarge }, metadata);
         else if (fault === 'UNAVAILABLE' && channel.getConnectivityState(false) === SHUTDOWN)
           call.end({ class: 'local', code: fault, error: details }, metadata);
         else
