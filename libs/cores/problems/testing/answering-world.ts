@@ -90,6 +90,11 @@ export class AnsweringWorld extends World {
     Object.assign(this.rates[service]!, rates);
   }
 
+  /** Counts the answers of a route since its process has started. */
+  countAnswers(service: string, route: string): Readonly<Counter['totals']> | undefined {
+    return this.counters.get(service + route)?.totals;
+  }
+
   /** Replaces the process of a service by a new one. */
   restart(service: string): void {
     const { nodeId, incarnation } = this.members.get(`${service}-1`)!;

@@ -10,7 +10,9 @@ import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js'
 import {
   ACCEPTED_AFTER_MS,
   FAILURES_MIN,
+  HANDFUL,
   HARM_ACCEPTED_AFTER_MS,
+  LAST_FAILURE_MS,
   ORDINARY_SHARE,
   OUTAGE_SHARE,
   PERIOD,
@@ -105,6 +107,13 @@ export abstract class Account<S extends Step> {
     const figures = { sinceMs: held.ms, good: Math.round(count - failed), lost, share: this.share };
     const { toll, isOpen: isLasting, isWidespread } = this;
     return { ...figures, toll, isLasting, isWidespread, clients: this.clients?.describe(failed, count) };
+  }
+
+  /** After this long without lost work, a loss is no longer reported. Rare work may pause for several of its gaps. */
+  protected get silenceMsMax(): number {
+    const { toll } = this;
+    const gapMs = this.isWidespread && toll ? toll.ms / Math.max(1, toll.lost) : 0;
+    return Math.max(LAST_FAILURE_MS.until, HANDFUL * gapMs);
   }
 
   /** Returns what must become of the work that was held, including this step. */

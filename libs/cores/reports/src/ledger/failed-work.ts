@@ -11,7 +11,6 @@ import type { Finding } from '../learning/life-cycle.js';
 import {
   FAILURES_MIN,
   HALF_LIFE_MS,
-  LAST_FAILURE_MS,
   ORDINARY_SHARE,
   OUTAGE_SHARE,
   PERIOD,
@@ -125,7 +124,7 @@ export class FailedWork extends Account<Period> {
   /** Describes the failures that are held back. A usual error needs several, because single ones happen all the time. */
   get loss(): FailedLoss | undefined {
     const { held } = this;
-    if (held === undefined || this.share === 0 || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
+    if (held === undefined || this.share === 0 || this.sinceFailureMs > this.silenceMsMax) return undefined;
     if (held.failed < (this.hasNewError ? 1 : FAILURES_MIN)) return undefined;
     // Bursts that fail little work in all are one loss, also between them. The last seconds show larger ones.
     const heldShare = this.measureShare(held);

@@ -5,17 +5,7 @@
 import { WINDOW_MS } from './window.js';
 import { computeDriftVariance, computeTallyShare, isFarBelow, type Tally } from '../learning/chance.js';
 import type { Action, Finding } from '../learning/life-cycle.js';
-import {
-  GROWN_TIMES,
-  LAST_FAILURE_MS,
-  OUTAGE_SHARE,
-  PERIOD,
-  PLATEAU,
-  REPLACED,
-  RETRIES,
-  RISE,
-  UNUSED,
-} from '../policy/index.js';
+import { GROWN_TIMES, OUTAGE_SHARE, PERIOD, PLATEAU, REPLACED, RETRIES, RISE, UNUSED } from '../policy/index.js';
 import { Account, type Weighed } from './account.js';
 import type { Loss } from './loss.js';
 import { countAddedRejections, type Replacement, weighReplacement } from './replacement.js';
@@ -91,8 +81,7 @@ export class RejectedWork extends Account<Answers> {
     if (held === undefined || replacement === undefined) return undefined;
     const { hasGrown, isTotal, isRetried, evidence } = replacement;
     const isLikely = hasGrown && (isTotal || isRetried || evidence > 0) && !this.hurtsFew(held);
-    if (this.sinceRejectionMs >= LAST_FAILURE_MS.until || (!isOpen && !isLikely && !this.isWidespread))
-      return undefined;
+    if (this.sinceRejectionMs >= this.silenceMsMax || (!isOpen && !isLikely && !this.isWidespread)) return undefined;
     const loss = { ...this.describe(held), good: Math.round(this.usual.countGood(held)) };
     const expected = Math.max(loss.good, Math.min(replacement.expected, loss.good + loss.lost));
     const isReplaced = this.wasReplaced || !this.isOfClients;

@@ -47,11 +47,11 @@ export const CLIENTS = { evidence: 8, usualMax: 200, more: 0.03, timesMax: 50, s
 /**
  * These values decide whether a series has lost clearly more since an onset than in its own history.
  * - `historyFrom`: the two must differ by this log-likelihood ratio, so that a lucky start is not taken for the usual.
- *   Chance reaches it in one of twenty series that have always lost so much, and 15 good pieces reach it against a third.
+ *   Fifteen good pieces reach it against a third. So does one in twenty new series that lose a fifth from the start.
  * - `leastShare`: a share of few pieces varies, so it must exceed this one by the ratio `leastFrom`. Ten lost pieces do
  *   that among 72, and twenty among 200. A loss then stays widespread down to this share.
  */
-export const WIDESPREAD = { historyFrom: 3, leastShare: 0.05, leastFrom: 4 };
+export const WIDESPREAD = { historyFrom: 4, leastShare: 0.05, leastFrom: 4 };
 /**
  * These values say how the size of a visit is learned.
  * - `sizeMax`, `growthMax`: one period counts as visits of at most this size, and this many times the learned size. A

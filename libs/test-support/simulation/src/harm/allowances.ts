@@ -16,6 +16,8 @@ export const BUSY_PER_SECOND = 3;
 export const ALWAYS_BUSY_PER_SECOND = BUSY_PER_SECOND / (0.4 * 0.8);
 /** The design asks nothing of a loss of fewer pieces of work. */
 export const LOST_MIN = 20;
+/** The design pages once so many clients are hurt by the loss of a tenth of a series. */
+export const HURT_CLIENTS = 10;
 /** The design lets a disguised loss be sent this much later. The same time is given wherever it names no other. */
 export const LATER_SECONDS = 60;
 /** No loss is played for longer. One that is not due by then is no case. */

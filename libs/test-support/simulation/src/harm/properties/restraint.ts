@@ -1,5 +1,5 @@
-/** A loss that may be intended never pages, and neither do fewer than twenty refusals. */
-import { hasBusyCompanion, LOST_MIN, mayBeIntended } from '../allowances.js';
+/** A loss that may be intended never pages, and neither do fewer than twenty refusals, or ten if nearly all are refused. */
+import { hasBusyCompanion, HURT_CLIENTS, LOST_MIN, mayBeIntended } from '../allowances.js';
 import { drawLoss, formatLoss } from '../loss.js';
 import { isPaged, Play } from '../play.js';
 import { generateSystem, getLastHop } from '../system.js';
@@ -22,7 +22,7 @@ export const checkRestraint: Property = (seed, random) => {
       (sum, { operation, lost, mistaken }) => sum + (operation === system.operations[0] ? lost + mistaken : 0),
       0,
     );
-  const mayPage = (): boolean => !isAlwaysWarning && countRefusals() >= LOST_MIN;
+  const mayPage = (): boolean => !isAlwaysWarning && countRefusals() >= (loss.share >= 0.9 ? HURT_CLIENTS : LOST_MIN);
   play.runUntil(SECONDS, () => isPaged(play) || mayPage());
   const violation = `${formatLoss(loss)} pages ${formatTime(play.now)}, after ${countRefusals()} such requests`;
   return { plays: [play], isApplied: true, violation: isPaged(play) && !mayPage() ? violation : undefined };

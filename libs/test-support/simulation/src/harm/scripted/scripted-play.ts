@@ -1,5 +1,6 @@
 /** Plays a script on virtual time, and relates the messages to the pieces that were lost by then. */
 import { SeededRandom } from '../../seeded-random.js';
+import { HURT_CLIENTS } from '../allowances.js';
 import { Receiver } from '../receiver.js';
 import type { Script } from './script.js';
 import type { Piece, Setting, Stage } from './stage.js';
@@ -8,8 +9,6 @@ import type { Piece, Setting, Stage } from './stage.js';
 const STEP_SECONDS = { least: 2, most: 5, calm: 40 };
 /** A shorter step still gets the last long report of some members, which looks like a burst. It fades in this time. */
 const SETTLING_SECONDS = 120;
-/** The design pages once so many clients are hurt. */
-const HURT_CLIENTS = 10;
 
 export class ScriptedPlay {
   now: number;
