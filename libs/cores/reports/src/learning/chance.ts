@@ -91,7 +91,7 @@ export function exceedsHistory(tally: Tally, history: Tally): boolean {
   const needed = Math.min(UNLIKELY, CLIENTS.evidence + Math.log(1 + history.failed));
   return (
     tally.failed >= computeGrownShare(usualShare) * tally.count &&
-    compareShares(tally, history) >= WIDESPREAD.historyFrom &&
+    compareShares(tally, history) >= Math.min(needed, WIDESPREAD.historyFrom + history.failed) &&
     computeBinomialRatio(tally, WIDESPREAD.leastShare) >= WIDESPREAD.leastFrom &&
     computeBinomialRatio(tally, likelyShare) >= needed
   );

@@ -47,7 +47,7 @@ export const CLIENTS = { evidence: 8, usualMax: 200, more: 0.03, timesMax: 50, s
 /**
  * These values decide whether a series has lost clearly more since an onset than in its own history.
  * - `historyFrom`: the two must differ by this log-likelihood ratio, so that a lucky start is not taken for the usual.
- *   Fifteen good pieces reach it against a third. So does one in twenty new series that lose a fifth from the start.
+ *   Fifteen good pieces reach it against a third. Each failure among them adds one to it.
  * - `leastShare`: a share of few pieces varies, so it must exceed this one by the ratio `leastFrom`. Ten lost pieces do
  *   that among 72, and twenty among 200. A loss then stays widespread down to this share.
  */

@@ -20,3 +20,13 @@ test.each(firstSeeds)(
   },
   TEST_MS_MAX,
 );
+
+test.each(['stretch', 'browsing'])(
+  'the first cases of %s apply and hold',
+  (property) => {
+    const results = [1, 2, 3, 4, 5, 6].map((seed) => simulateHarm({ seed, property }));
+    expect(results.flatMap(({ violations }) => violations)).toEqual([]);
+    expect(results.filter(({ counts }) => counts[property] === 1).length).toBeGreaterThan(3);
+  },
+  TEST_MS_MAX,
+);
