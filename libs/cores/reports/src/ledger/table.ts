@@ -82,7 +82,6 @@ const TABLE: Readonly<Record<Form, readonly Row[]>> = {
   'dead-letters': [
     ['replaced', 20, 0.2, 30_000],
     ['hurt', 10, 0.1, 20_000],
-    ['new', 20, 0.2, 30_000],
     ['new', 20, 0.08, 55_000],
     ['share', 0, 0.02, 240_000],
   ],
