@@ -46,7 +46,7 @@ export class HurtClients<S extends Step> {
   /** These clients wait for the counts of their work, which members send in turns. */
   private early: Losers | undefined;
   private ofLoss: Losers | undefined;
-  /** These clients have lately been counted. The older half is forgotten every few minutes, but not during a rise. */
+  /** These clients have lately been counted. The older half is forgotten every few minutes, but not while failures rise. */
   private counted: { all: ClientSketch; newer: ClientSketch; ms: number } | undefined;
   /** This exists while the sum is above zero. `lastingMs` ends at the latest lost work. */
   private rise: { work: S; losers: Losers; clients: number; sum: number; lastingMs: number } | undefined;
@@ -104,7 +104,9 @@ export class HurtClients<S extends Step> {
     const { count, failed } = series.tally(step);
     const losers = failed > 0 ? this.early : undefined;
     if (losers !== undefined) [this.early, this.ofLoss] = [undefined, addLosers(this.ofLoss, losers)];
-    const clients = this.countNew(losers, step.ms);
+    // Sessions expire and links die in spells, so refused clients prove a loss only if they come close together.
+    const isTimeless = series.form === 'failed' && this.rise !== undefined;
+    const clients = this.countNew(losers, isTimeless ? 0 : step.ms);
     // Other evidence may have been quicker. The rise then belongs to that loss, and must not open it again after its end.
     if (isOpen) {
       this.rise = undefined;
@@ -130,9 +132,7 @@ export class HurtClients<S extends Step> {
     if (losers !== undefined) rise.lastingMs = rise.work.ms;
     const tally = series.tally(rise.work);
     if (rise.sum >= needed && this.isLoss(tally, series)) return rise.work;
-    // Sessions expire and links die in spells, so refused clients prove a loss only if they come close together.
-    const isStale = series.form === 'rejected' && rise.work.ms >= PLATEAU.ms;
-    if (rise.sum > 0 && this.usual.count >= PERIOD.count && !isStale) return undefined;
+    if (rise.sum > 0 && this.usual.count >= PERIOD.count && (isTimeless || rise.work.ms < PLATEAU.ms)) return undefined;
     this.learn(tally.count, rise.clients, rise.work.ms);
     this.rise = undefined;
     return undefined;
@@ -163,7 +163,7 @@ export class HurtClients<S extends Step> {
   }
 
   private countNew(losers: Losers | undefined, ms: number): number {
-    if (this.counted !== undefined && this.rise === undefined && (this.counted.ms += ms) >= PLATEAU.ms) {
+    if (this.counted !== undefined && (this.counted.ms += ms) >= PLATEAU.ms) {
       const { newer } = this.counted;
       this.counted = newer.count === 0 ? undefined : { all: newer, newer: new ClientSketch(), ms: 0 };
     }
