@@ -13,7 +13,7 @@ import { type Hop, nameDigest, type Operation, type System } from './system.js';
 
 /** The defaults of a coordinator. */
 export const SETTINGS = { receiver: 'r', closeAfterMs: 30_000, waitMs: 5000, repeatMs: 4 * 3_600_000 };
-const FACTS = { brakes: [], groups: [], kafkas: [], bus: null, minMembers: {}, graceMs: 60_000 };
+export const FACTS = { brakes: [], groups: [], kafkas: [], bus: null, minMembers: {}, graceMs: 60_000 };
 const BYSTANDER = { work: { name: 'GET /items', answer: 200, ms: 10 }, perSecond: 5 };
 const UNMATCHED: Work = { name: UNROUTED, answer: 404, ms: 1 };
 

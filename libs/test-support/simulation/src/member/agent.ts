@@ -128,7 +128,7 @@ export class Agent {
     for (const { call, target, failure } of plan.calls) {
       const ms = stretch * call.ms;
       target.add(endMs, ms, failure);
-      if (call.write !== undefined) this.counter.errors.addWrite(call.to, call.write, work, endMs);
+      if (call.write !== undefined && failure === undefined) this.counter.errors.addWrite(call.to, call.write, work, endMs);
       const use = work.use(target)!;
       use.begin(atMs);
       use.end((atMs += ms));

@@ -24,6 +24,8 @@ export interface Call {
   readonly failure?: Failure | undefined;
   /** The operation, if the call has written to a database. */
   readonly write?: string | undefined;
+  /** True for an HTTP call that changes something. */
+  readonly isPost?: boolean;
 }
 
 export interface Work {

@@ -4,6 +4,7 @@ import { checkDilution } from './dilution.js';
 import { checkDisguise } from './disguise.js';
 import { checkMonotony } from './monotony.js';
 import { checkOnce } from './once.js';
+import { checkPatience } from './patience.js';
 import type { Property } from './property.js';
 import { checkQuiet } from './quiet.js';
 import { checkRestraint } from './restraint.js';
@@ -18,6 +19,7 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
   disguise: checkDisguise,
   monotony: checkMonotony,
   once: checkOnce,
+  patience: checkPatience,
   quiet: checkQuiet,
   restraint: checkRestraint,
   return: checkReturn,
