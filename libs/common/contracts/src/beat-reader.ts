@@ -858,12 +858,13 @@ function readBusiest(json: unknown): NonNullable<NonNullable<NonNullable<Beat['r
 
 function readDurationsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['durations']>[number] | null {
   if (!isFields(json)) return null;
-  const { of, ms, from, n, failed, redirected, refused, status, clients, untimed, busyMs, uses } = json;
+  const { of, ms, from, n, failed, retried, redirected, refused, status, clients, untimed, busyMs, uses } = json;
   if (!isText(of, 1, 280)) return null;
   if (!isNumber(ms, 0, Infinity)) return null;
   if (!isWhole(from, 0, 47)) return null;
   if (!isText(n, 0, 576)) return null;
   if (failed !== undefined && !isWhole(failed, 0, Infinity)) return null;
+  if (retried !== undefined && !isWhole(retried, 0, Infinity)) return null;
   if (redirected !== undefined && !isWhole(redirected, 0, Infinity)) return null;
   if (refused !== undefined && !isWhole(refused, 0, Infinity)) return null;
   if (status !== undefined && !isWhole(status, 300, 499)) return null;
@@ -874,6 +875,7 @@ function readDurationsItem(json: unknown): NonNullable<NonNullable<Beat['results
   if (usesRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['durations']>[number] = { of, ms, from, n };
   if (failed !== undefined) result.failed = failed;
+  if (retried !== undefined) result.retried = retried;
   if (redirected !== undefined) result.redirected = redirected;
   if (refused !== undefined) result.refused = refused;
   if (status !== undefined) result.status = status;

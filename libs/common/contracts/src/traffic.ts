@@ -224,7 +224,10 @@ export type RouteReport = z.infer<typeof routeReportSchema>;
 export const hurtClientsSchema = z.object({
   /** The name of the route's histogram. Empty: the requests have reached no route. */
   of: z.string().max(TARGET_LENGTH_MAX),
-  /** `failed`, `refused` or `redirected`; more may be added. */
+  /**
+   * `failed`, `refused` or `redirected`; more may be added. With `unwritten`, `of` is the `to` of a call, and the work
+   * has ended well although its write to that target has failed.
+   */
   outcome: z.string().min(1).max(32),
   /** The pieces of work that the sketch covers. Work whose client is not known is left out. */
   n: count,
@@ -269,6 +272,8 @@ export const histogramSchema = z.object({
   n: z.string().max(12 * BUCKETS.count),
   /** Those that failed. Absent: none. */
   failed: count.optional(),
+  /** Only for calls: those of `failed` that their work has repeated until one succeeded. Absent: none, or not known. */
+  retried: count.optional(),
   /** Requests that were answered with 3xx other than 304. Absent: none. */
   redirected: count.optional(),
   /** The same for 4xx, and for messages that got an error reply. */

@@ -4,6 +4,7 @@ export { OperationTable, type Running } from './calls/operation-table.js';
 export type { Routed, RouteOf } from './calls/routed.js';
 export { isAddress, selectReports, takeOperations, TargetTable, withReportedVia } from './calls/target-table.js';
 export { type ClientAddress, identifyClient, readClientAddress } from './clients/client-key.js';
+export { UNWRITTEN } from './clients/hurt-table.js';
 export { ClientSketch, deriveClientKey } from './clients/sketch.js';
 export { type CountedResults, Counter, type Observed } from './counter.js';
 export { JUST_BEFORE_MS } from './work/error-table.js';
@@ -13,11 +14,12 @@ export { Histograms } from './figures/histograms.js';
 export { ResultWindow } from './figures/result-window.js';
 export { Statuses } from './figures/statuses.js';
 export { Totals } from './figures/totals.js';
+export { DESTINATION } from './limits.js';
 export { copyText, memoized } from './names/memoized.js';
 export { OperationNames } from './names/operation-names.js';
 export { cachedStatements, cachedSummaries } from './names/sql-cache.js';
 export type { Dialect } from './names/sql-lexer.js';
-export { handlerOfQueue, hashOf, WorkNames } from './names/work-names.js';
+export { computeDigest, handlerOfQueue, hashOf, WorkNames } from './names/work-names.js';
 export { addPlaced, removePlaced } from './placed.js';
 export {
   classOfGrpcFault,

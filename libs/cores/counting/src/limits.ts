@@ -7,6 +7,7 @@ import type * as Contracts from '@muster/contracts';
 export const TRAFFIC_WINDOW_MS: typeof Contracts.TRAFFIC_WINDOW_MS = 10_000;
 export const BUCKETS: typeof Contracts.BUCKETS = { firstMs: 0.25, perDoubling: 2, count: 48 };
 export const DESTINATION: typeof Contracts.DESTINATION = 'msg-dest';
+export const DIGEST_LENGTH: typeof Contracts.DIGEST_LENGTH = 6;
 export const CALL_TARGETS_MAX: typeof Contracts.CALL_TARGETS_MAX = 32;
 export const DETAILED_TARGETS_MAX: typeof Contracts.DETAILED_TARGETS_MAX = 4;
 export const ERROR_COUNTS_MAX: typeof Contracts.ERROR_COUNTS_MAX = 16;

@@ -123,18 +123,23 @@ test('a job that keeps failing hides no later fault of its service', () => {
 });
 
 test('the queue of a last consumer is named', () => {
-  stock({ durations: [{ of: 'handler of queue invoices', from: 0, n: '1', ms: 1 }] });
-  report('api-1', { calls: [SENDS] });
+  // This is the digest of `bullmq invoices`.
+  const subscriptions = '773lll';
+  stock({ subscriptions, durations: [{ of: 'handler of queue invoices', from: 0, n: '1', ms: 1 }] });
+  report('api-1', { calls: [{ ...SENDS, to: `msg-dest://${subscriptions}` }] });
   after(2);
   world.set('stock-1', 'LEFT');
-  after(70);
+  world.stopHeartbeats('stock-1');
+  after(80);
   expect(world.open[0]?.reason).toContain('It worked on the queue invoices.');
 });
 
 describe('the last consumer leaves', () => {
   beforeEach(() => {
     report('api-1', { calls: [SENDS] });
+    world.run(1);
     world.set('stock-1', 'LEFT');
+    world.stopHeartbeats('stock-1');
   });
 
   test('a queue whose last consumer has left is a problem after a minute of messages, although other workers stay', () => {

@@ -166,14 +166,24 @@ export function formatTargetSummary(target: Target): string {
   const error = findErrorToShow(counted);
   const succeeding = listSucceedingServices(target);
   return [
-    `${describeCounts(counted, nouns)} ${describeCallers(target, counted, uncounted)}.`,
+    describeGradualLoss(counted, nouns) ??
+      `${describeCounts(counted, nouns)} ${describeCallers(target, counted, uncounted)}.`,
     ...describePool(counted, nouns, error),
     error && asSentence(`error: ${formatFailure(error)}`),
     succeeding.length > 0 && `${capital(nouns[1])} from ${formatNames(succeeding)} succeed.`,
-    describeLastAttempt(counted),
+    !counted.some(({ isGradual }) => isGradual) && describeLastAttempt(counted),
   ]
     .filter(Boolean)
     .join(' ');
+}
+
+/** The last seconds hold few such calls or none, so the figures are those since the onset. */
+function describeGradualLoss(failing: readonly Calls[], nouns: Nouns): string | undefined {
+  const losses = [...new Set(failing.flatMap(({ isGradual, sinceOnset }) => (isGradual && sinceOnset) || []))];
+  if (losses.length === 0 || !failing.every(({ isGradual }) => isGradual)) return undefined;
+  const [failed, count] = [sumBy(losses, (loss) => loss.failed), sumBy(losses, (loss) => loss.count)];
+  const time = formatSeconds(Math.max(...losses.map(({ sinceMs }) => sinceMs)));
+  return `${formatNumber(failed)} of ${formatCount(count, ...nouns)} failed in ${formatNames(listCallingServices(failing), 5)} within ${time}.`;
 }
 
 function describeCounts(failing: readonly Calls[], nouns: Nouns): string {

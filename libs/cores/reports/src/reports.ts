@@ -10,6 +10,7 @@ import { Baselines } from './baselines/baselines.js';
 import { CrashSeries } from './processes/crash-series.js';
 import { Deployments } from './releases/deployments.js';
 import { isGoodRun } from './jobs/program.js';
+import { Queues } from './ledger/flows/queues.js';
 import { Coverage } from './partitions/coverage.js';
 import type { Seats } from './partitions/seats.js';
 import type { PodFacts } from './processes/pod.js';
@@ -40,6 +41,7 @@ export class Reports {
   readonly baselines = new Baselines(this.limits.refuse);
   coverage = new Coverage(this.limits.refuse);
   private readonly receivedByNode = new Map<string, Received>();
+  private readonly queues = new Queues();
   private readonly crashes = new CrashSeries();
   private readonly deploymentsByService = new Map<string, Deployments>();
   /** Maps each name that one of Muster's own services has to the time since which the service has had it. */
@@ -66,6 +68,7 @@ export class Reports {
     received.deployments.take(beat, { previousResults, isFirstBeat, increments }, nowMs);
     received.deployments.starts.takeBeat(received.start, beat, nowMs);
     if (!isBlocked && beat.results !== undefined) received.deployments.recentChanges.take(beat.results, nowMs);
+    this.queues.take(beat, nowMs);
     updateState(received, beat, nowMs);
     if (nowUnixMs !== undefined) {
       this.baselines.takeJobs(beat, nowUnixMs);
@@ -144,6 +147,7 @@ export class Reports {
       this.receivedByNode.delete(nodeId);
     }
     this.baselines.forget(nodeIds);
+    this.queues.forget(nodeIds);
     const inUse = new Set(Array.from(this.receivedByNode.values(), ({ deployments }) => deployments));
     for (const [service, deployments] of this.deploymentsByService) {
       if (!inUse.has(deployments)) this.deploymentsByService.delete(service);
@@ -196,6 +200,7 @@ export class Reports {
         const series = crashes.find(node);
         return series?.isAtStart ? series.start : receivedByNode.get(node.nodeId)?.start;
       },
+      untaken: this.queues.untaken,
       coverage: this.coverage,
       baselines: this.baselines.services,
       nowMs,

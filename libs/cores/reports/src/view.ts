@@ -20,6 +20,7 @@ import type { BaselinesView } from './baselines/baselines.js';
 import type { CallJumps } from './processes/call-jumps.js';
 import type { DeploymentsView } from './releases/deployments.js';
 import type { Durations } from './processes/durations.js';
+import type { Untaken } from './ledger/flows/queue-account.js';
 import type { Observation } from './processes/observation.js';
 import type { CoverageView } from './partitions/coverage.js';
 import type { Seats } from './partitions/seats.js';
@@ -50,7 +51,7 @@ export interface Report {
    * peers, this field holds the peers of the previous process on the same node.
    */
   readonly peers: Peers | undefined;
-  readonly durations: (Pick<Durations, 'addRecent'> & Partial<Pick<Durations, 'queues'>>) | undefined;
+  readonly durations: Pick<Durations, 'addRecent'> | undefined;
   /** These operations took the most time in the latest interval. The field is undefined if that interval is too old. */
   readonly operations: TopOperations | undefined;
   /** This is the busiest route in the latest usage report. The field is undefined if that report is too old. */
@@ -140,6 +141,8 @@ export interface ReportsView {
   /** Returns the latest process of a node, even if that process crashed during startup. */
   findLatestStart(node: Pick<Beat, 'service' | 'nodeId'>): Readonly<Start> | undefined;
   readonly crashes: readonly Crashes[];
+  /** Lists the queues and patterns whose jobs are not taken. */
+  readonly untaken: readonly Untaken[];
   /** Says which partitions no member holds. Only the leader knows that. */
   readonly coverage: CoverageView;
   /** Maps each service to its baselines. All times in the baselines use the same monotonic clock as `nowMs`. */

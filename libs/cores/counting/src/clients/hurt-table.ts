@@ -8,6 +8,9 @@ type Entry = Pick<HurtClients, 'of' | 'outcome'> & { n: number; readonly sketch:
 /** The clients of further routes are not collected. Coordinators then judge those routes by their counts. */
 const ENTRIES_MAX = 64;
 
+/** Work has ended well without a write that it had tried. Such an entry names the target of that call. */
+export const UNWRITTEN = 'unwritten';
+
 export class HurtTable {
   private readonly entries = new Map<string, Entry>();
 
@@ -27,6 +30,11 @@ export class HurtTable {
     const rank = ([, { outcome }]: [string, Entry]): number => Number(outcome !== 'failed');
     const due = [...this.entries].sort((a, b) => rank(a) - rank(b)).slice(0, HURT_CLIENTS_MAX);
     for (const [id] of due) this.entries.delete(id);
-    return due.map(([, { of, outcome, n, sketch }]) => ({ of: of && show(of), outcome, n, sketch: sketch.encode() }));
+    return due.map(([, { of, outcome, n, sketch }]) => ({
+      of: of === '' || outcome === UNWRITTEN ? of : show(of),
+      outcome,
+      n,
+      sketch: sketch.encode(),
+    }));
   }
 }

@@ -52,6 +52,7 @@ export class Histogram {
   readonly statuses = new Statuses();
   private readonly counts: number[] = Array.from({ length: BUCKETS.count }, () => 0);
   private failed = 0;
+  private retried = 0;
   private untimed = 0;
   /** The mean of the recent durations that were not slow. */
   private usualMs = 0;
@@ -84,6 +85,11 @@ export class Histogram {
     for (const use of work.uses) addUse(this.uses, use, nowMs);
   }
 
+  addRetried(count: number): void {
+    this.retried += count;
+    this.isChanged = true;
+  }
+
   addServed(client: number, nowMs: number): void {
     (this.served ??= new RecentClients(nowMs)).add(client, nowMs);
   }
@@ -108,7 +114,7 @@ export class Histogram {
   }
 
   encode(of: string): Encoded {
-    const { counts, failed, untimed, busyMs, uses, statuses, served } = this;
+    const { counts, failed, retried, untimed, busyMs, uses, statuses, served } = this;
     const from = Math.max(0, counts.findIndex(Boolean));
     this.isChanged = false;
     return {
@@ -117,6 +123,7 @@ export class Histogram {
       from,
       n: counts.slice(from, counts.findLastIndex(Boolean) + 1).join(),
       ...(failed > 0 && { failed }),
+      ...(retried > 0 && { retried }),
       ...(statuses.count > 0 && { ...statuses.totals(), status: statuses.leading }),
       ...(served && { clients: served.count }),
       ...(untimed > 0 && { untimed }),

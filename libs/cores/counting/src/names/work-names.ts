@@ -7,7 +7,7 @@
  * nothing more.
  */
 import { Busiest, sumByName } from '../figures/busiest.js';
-import { ROUTE_LENGTH_MAX, TOPIC_LENGTH_MAX } from '../limits.js';
+import { DIGEST_LENGTH, ROUTE_LENGTH_MAX, TOPIC_LENGTH_MAX } from '../limits.js';
 import { memoized } from './memoized.js';
 
 /** The number of different hashes is the largest prime that has three hexadecimal digits. */
@@ -51,6 +51,9 @@ export function hashOf(text: string): number {
   }
   return hash >>> 1;
 }
+
+/** Senders and subscribers name a queue or pattern by this digest of its library and its masked name. */
+export const computeDigest = memoized((destination) => hashOf(destination).toString(36).padStart(DIGEST_LENGTH, '0'));
 
 const hide = (text: string): string => `…#${(hashOf(text) % HASH_COUNT).toString(16).padStart(3, '0')}`;
 

@@ -1,7 +1,8 @@
 /** Counts the results of each route, handler and job in a bounded table, and reports those that fail. */
 import type { Failures, RouteReport } from '@muster/contracts';
 import type { CountedTarget } from '../calls/counted-target.js';
-import { HurtTable } from '../clients/hurt-table.js';
+import { HurtTable, UNWRITTEN } from '../clients/hurt-table.js';
+import { deriveClientKey } from '../clients/sketch.js';
 import type { ErrorTable } from './error-table.js';
 import { ErrorTally } from './error-tally.js';
 import type { Failure } from '../failure.js';
@@ -114,8 +115,13 @@ export class RouteTable {
     errors.addWork(route.errors, work, status, nowMs);
     flows.addWork(name, work, status < 400);
     route.newestSuccessMs = Math.max(route.newestSuccessMs, work.startedMs);
-    for (const { target, failure, hasRecovered } of work.uses)
+    for (const { target, failure, hasRecovered, retriedCount, unfinished } of work.uses) {
       if (failure !== undefined && !hasRecovered) (route.survivedAtMs ??= new WeakMap()).set(target, nowMs);
+      if (retriedCount > 0) target.durations?.addRetried(retriedCount);
+      // Work without a known client counts as a client of its own.
+      if (unfinished?.isWrite && outcome !== 'refused')
+        this.hurt.add(target.url, UNWRITTEN, work.client ?? deriveClientKey(String(work.startedMs)));
+    }
   }
 
   /** Counts work that has failed, and links the failure to the call that is to blame, if there is one. */

@@ -11,6 +11,10 @@ export class Use {
   count = 0;
   serverMs = 0;
   poolMs = 0;
+  /** Counts the failed calls that the work has repeated until one succeeded. */
+  retriedCount = 0;
+  /** Describes the latest failed calls, unless a call of the same operation has succeeded since. */
+  unfinished: { readonly operation: string; readonly count: number; isWrite: boolean } | undefined;
   private pendingCount = 0;
   private pendingSinceMs = 0;
   private earlierWaitMs = 0;
@@ -27,6 +31,27 @@ export class Use {
    */
   get endedWithBadStatus(): boolean {
     return !this.hasRecovered && /^(?:\d{3}|throttled)$/.test(this.failure?.code ?? '');
+  }
+
+  /** True if a call has been under way at some time after `ms`. */
+  isActiveSince(ms: number): boolean {
+    return this.isPending || this.pendingSinceMs >= ms;
+  }
+
+  /** `operation` is empty if it is not known. `isWrite` is true for a change that the work has waited for. */
+  noteFailed(operation: string, isWrite: boolean): void {
+    const { unfinished } = this;
+    const count = (unfinished?.count ?? 0) + 1;
+    // A rollback may fail too, and must not hide the write before it.
+    this.unfinished = unfinished?.isWrite ? { ...unfinished, count } : { operation, count, isWrite };
+  }
+
+  /** Only the first success after failures counts as a retry, because many calls of one kind are those of a batch. */
+  noteSucceeded(operation: string): void {
+    const { unfinished } = this;
+    if (unfinished === undefined || (unfinished.operation !== operation && unfinished.operation !== '')) return;
+    this.retriedCount ||= unfinished.count;
+    this.unfinished = undefined;
   }
 
   begin(nowMs: number): void {

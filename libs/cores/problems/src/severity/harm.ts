@@ -26,6 +26,8 @@ export const HARMS = [
   'messages-lost',
   /** Work ends well without writing to its database, so nobody repeats that work. */
   'writes-lost',
+  /** The same for a change that the work has asked of an HTTP server, such as a payment. */
+  'calls-lost',
   /** A handler passes many records to a topic on which nothing succeeds. */
   'records-given-up',
   'consumers-stopped',

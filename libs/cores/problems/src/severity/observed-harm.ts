@@ -157,7 +157,8 @@ function assessCalls({ target, calls, isFailing, isBlocking }: CallsSymptom, fac
   const product = findProductName({ scheme: target.scheme, place: extractKeyName(target.key) });
   if (isFailing && target.service === null && isBroker(product))
     return calls.every(isConnections) ? 'consumers-stopped' : 'messages-lost';
-  if (isFailing && calls.some((report) => isRedisUsedAsQueue(report, facts))) return 'consumers-stopped';
+  if (isFailing && calls.some((report) => !report.isGradual && isRedisUsedAsQueue(report, facts)))
+    return 'consumers-stopped';
   const hanging = calls.filter((report) => report.overdue && !report.isBackground && isAwaited(report, facts));
   return sumBy(hanging, ({ overdue }) => overdue) >= HANDFUL ? 'work-hangs' : 'none';
 }

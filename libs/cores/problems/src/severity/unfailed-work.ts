@@ -1,6 +1,6 @@
 /**
  * Decides what users suffer from failing calls in ways that count as no failed request: the service answers with 4xx,
- * its messages get no reply, or Muster does not observe its requests at all.
+ * its messages get no reply, its work goes on without a write, or Muster does not observe its requests at all.
  */
 import {
   type Calls,
@@ -48,7 +48,16 @@ export function assessUnfailedWork(symptom: CallsSymptom, facts: Facts): Harm[] 
     return { kind: pages ? 'requests-rejected' : 'some-refused', key, route, lostShare: ofSeries };
   });
   if (mayRefuseOnFailure(madeForWork, facts)) harms.push({ kind: 'some-refused', key });
-  return [...harms, ...ofReplies];
+  return [...harms, ...ofReplies, ...assessUnwritten(symptom)];
+}
+
+/** Work can do without a read, such as that of a cache. A write that it has given up is lost, and nobody repeats it. */
+function assessUnwritten({ key, target, calls }: CallsSymptom): Harm[] {
+  const loss = calls.find(({ sinceOnset }) => sinceOnset?.losesWrites)?.sinceOnset;
+  if (loss === undefined) return [];
+  return [
+    { kind: target.scheme.startsWith('http') ? 'calls-lost' : 'writes-lost', key, lostShare: computeTallyShare(loss) },
+  ];
 }
 
 /** A message that awaits a reply and gets none is failed work, whatever its sender makes of that. */

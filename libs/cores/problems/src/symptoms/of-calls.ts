@@ -9,6 +9,7 @@ import {
   FAILURES_MIN,
   findCommonestFailure,
   GROWN_TIMES,
+  hasLostCalls,
   IDLE_AFTER_MS,
   isAwaitedHandler,
   isDestination,
@@ -56,6 +57,7 @@ export function findCallSymptoms(
  */
 function isAnalysisNeeded({ facts, past }: Context, otherSymptoms: readonly Symptom[]): boolean {
   if ([...past.open].some((key) => key.startsWith('dependency/'))) return true;
+  if (facts.reports !== undefined && hasLostCalls(facts.reports)) return true;
   const mayComeFromCalls = (symptom: Symptom): boolean => symptom.kind !== 'member' || Boolean(symptom.member.failing);
   if (otherSymptoms.some((symptom) => symptom.isMaterial && mayComeFromCalls(symptom))) return true;
   return facts.members.some((member) => facts.reports?.findReport(member)?.calls.some(hasMoreThanIsolatedErrors));

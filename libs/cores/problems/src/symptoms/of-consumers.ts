@@ -1,8 +1,16 @@
 /**
- * Finds messages that are not consumed, because their group is stuck or falls behind, or their last consumer has left.
+ * Finds messages that are not consumed, because their group is stuck or falls behind, or nobody takes them any more.
  */
 import type { ConsumerGroup } from '@muster/contracts';
-import { listSubscribedDestinations, isDestination, isOtherRelease, PROOF_MS, SLOW_LASTING_MS } from '@muster/reports';
+import {
+  listDestinations,
+  listSubscribedDestinations,
+  isOfQueue,
+  isOtherRelease,
+  PROOF_MS,
+  SLOW_LASTING_MS,
+  type Untaken,
+} from '@muster/reports';
 import { type Facts, getFreshReport, buildConsumerGroupKey, convertToUnixMs, type Watched } from '../input/facts.js';
 import { isPeer } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
@@ -12,12 +20,6 @@ import type { GroupSymptom, UnconsumedSymptom } from './symptom.js';
 /** A consumer group has already stood still for at least this long when the standstill is first reported. */
 const NOTICED_AFTER_MS = 3000;
 const MOVING_STATES: readonly ConsumerGroup['state'][] = ['idle', 'catching-up', 'falling-behind', 'going-back'];
-
-/** The number of messages that one member of a service has recently sent to a destination. */
-interface Sends {
-  readonly service: string;
-  readonly n: number;
-}
 
 /**
  * Maps each group key to its consumer group. Groups with the same name on different Kafkas share a key, because members
@@ -61,68 +63,51 @@ export function isGroupUnjudged(key: string, facts: Facts): boolean {
   return !MOVING_STATES.includes(group.state);
 }
 
-/**
- * Finds services whose last consumer has left while messages are still sent to them. The sends must go on for the whole
- * grace period, because consumers may be started on demand.
- */
-export function findUnconsumedSymptoms({ facts, past, topology }: Context): UnconsumedSymptom[] {
-  let unconsumedSends: Map<string, Sends[]> | undefined;
-  return topology.services.flatMap((service): UnconsumedSymptom | [] => {
-    const { key } = service;
-    const member = findLastConsumer(service, facts);
-    if (member === undefined) return [];
-    const isOpen = past.open.has(key) && facts.nowUnixMs - member.changedAtUnixMs >= facts.graceMs;
-    const sends = listSubscribedDestinations(facts.reports?.findReport(member)).flatMap((url) => {
-      unconsumedSends ??= indexUnconsumedSends(facts);
-      return unconsumedSends.get(url) ?? [];
-    });
-    const senders = [...new Set(sends.filter(({ n }) => isOpen || n > 0).map((sent) => sent.service))].sort();
-    if (senders.length === 0) return [];
-    const sentForMs = past.measureLastingMs(`sends/${key}`);
-    if (sentForMs < facts.graceMs && !isOpen) return [];
-    return { kind: 'unconsumed', key, service, member, senders, isMaterial: true, sinceUnixMs: member.changedAtUnixMs };
+/** Finds the services that no longer take the messages which are still sent to them. */
+export function findUnconsumedSymptoms({ facts, topology }: Context): UnconsumedSymptom[] {
+  const untaken = (facts.reports?.untaken ?? []).filter(({ sinceMs }) => sinceMs >= facts.graceMs);
+  return [...Map.groupBy(untaken, ({ worker }) => worker.service)].flatMap(([name, all]): UnconsumedSymptom | [] => {
+    const service = topology.getService(name);
+    const queues = all.filter((queue) => (queue.isSubscribed ? isIgnored : isAbandoned)(queue, service, facts));
+    const member = service.all.find(({ nodeId }) => nodeId === queues[0]?.worker.nodeId) ?? service.all.at(-1);
+    if (queues.length === 0 || member === undefined) return [];
+    const sinceUnixMs = convertToUnixMs(Math.max(...queues.map(({ sinceMs }) => sinceMs)), facts);
+    return { kind: 'unconsumed', key: service.key, service, member, queues, isMaterial: true, sinceUnixMs };
   });
 }
 
-/** Maps each destination that no remaining member subscribes to onto the messages that are still sent there. */
-function indexUnconsumedSends(facts: Facts): Map<string, Sends[]> {
-  const remaining = facts.members.filter(({ status }) => status !== 'LEFT');
-  const sends = remaining.flatMap((member) =>
-    (getFreshReport(member, facts)?.calls ?? [])
-      .filter(({ to }) => isDestination(to))
-      .map(({ to, n }) => ({ to, n, service: member.service })),
-  );
-  const sendsByUrl = Map.groupBy(sends, ({ to }) => to);
-  for (const url of listSubscriptions(remaining, facts)) sendsByUrl.delete(url);
-  return sendsByUrl;
-}
+const subscribes = (member: Watched, url: string, { reports }: Facts): boolean =>
+  listSubscribedDestinations(reports?.findReport(member)).includes(url);
 
-function listSubscriptions(members: readonly Watched[], facts: Facts): Set<string> {
-  const reports = members.map((member) => facts.reports?.findReport(member));
-  const distinctReports = new Map(reports.map((report) => [report?.subscriptions, report]));
-  return new Set([...distinctReports.values()].flatMap(listSubscribedDestinations));
+const listSubscribers = ({ url }: Untaken, facts: Facts): Watched[] =>
+  facts.members.filter((member) => member.status !== 'LEFT' && subscribes(member, url, facts));
+
+/** True if the subscribers run, and none of them is busy with its first job. Other rules report those that are lost. */
+function isIgnored(queue: Untaken, _service: Service, facts: Facts): boolean {
+  const isIdle = (member: Watched): boolean => {
+    const report = getFreshReport(member, facts);
+    return report !== undefined && ![...report.waiting, ...report.routes].some(({ route }) => isOfQueue(route));
+  };
+  const subscribers = listSubscribers(queue, facts);
+  return subscribers.length > 0 && subscribers.every(isIdle);
 }
 
 /**
- * Returns the service's last consumer. That is the member that left most recently and whose subscriptions no remaining
- * member of the service has. Returns undefined if a different version has started since, because that version may have
- * dropped the handlers on purpose.
+ * True if no member subscribes any more. The successor of a member may have stopped listening to an event on
+ * purpose. But nobody else does the jobs of a queue, so that is no excuse there.
  */
-function findLastConsumer({ all: members }: Service, facts: Facts): Watched | undefined {
-  const departed = members.filter(
-    (member) => member.status === 'LEFT' && facts.reports?.findReport(member)?.subscriptions,
+function isAbandoned(queue: Untaken, { all: members }: Service, facts: Facts): boolean {
+  const { worker, name, isWidespread } = queue;
+  if (listSubscribers(queue, facts).length > 0) return false;
+  const isOfNewVersion = (member: Watched): boolean =>
+    member.incarnation > worker.incarnation &&
+    isPeer(member, [worker]) &&
+    (member.tags['version'] !== worker.tags['version'] || isOtherRelease(member.tags, worker.tags));
+  const destinations = listDestinations(worker.subscriptions);
+  const isSuccessor = (member: Watched): boolean =>
+    member.status !== 'LEFT' &&
+    (member.nodeId === worker.nodeId || destinations.some((url) => subscribes(member, url, facts)));
+  return (
+    (name !== undefined && isWidespread) || !members.some((member) => isSuccessor(member) || isOfNewVersion(member))
   );
-  if (departed.length === 0) return undefined;
-  const remaining = members.filter(({ status }) => status !== 'LEFT');
-  const subscribed = listSubscriptions(remaining, facts);
-  const last = departed
-    .sort((a, b) => b.changedAtUnixMs - a.changedAtUnixMs)
-    .find((member) =>
-      listSubscribedDestinations(facts.reports?.findReport(member)).every((url) => !subscribed.has(url)),
-    );
-  if (last === undefined) return undefined;
-  const newerPeers = members.filter((member) => member.incarnation > last.incarnation && isPeer(member, [last]));
-  const hasOtherVersion = ({ tags }: Watched): boolean =>
-    tags['version'] !== last.tags['version'] || isOtherRelease(tags, last.tags);
-  return newerPeers.some(hasOtherVersion) ? undefined : last;
 }

@@ -11,6 +11,7 @@ import type {
   SlowWork,
   Tally,
   Target,
+  Untaken,
 } from '@muster/reports';
 import type { Facts, Job, Outage, Script, Watched } from '../input/facts.js';
 import type { SuspectRelease } from '../topology/rollouts.js';
@@ -144,10 +145,10 @@ export interface ShortageSymptom extends OfService {
   readonly kind: 'shortage';
 }
 
-/** Messages are still sent to a destination whose last consumer has left. The field `member` is that last consumer. */
+/** Messages are still sent to queues or patterns from which nobody takes them. `member` is their last consumer, if it is still known. */
 export interface UnconsumedSymptom extends OfMember {
   readonly kind: 'unconsumed';
-  readonly senders: readonly string[];
+  readonly queues: readonly Untaken[];
 }
 
 /** Requests, messages or jobs of a service take much longer than usual. */

@@ -36,6 +36,7 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: re
   'too-slow': (name) => `Many requests or jobs in ${name} take over ${formatSeconds(USELESS_MS)}.`,
   'messages-lost': (name) => `Messages from ${name} are not being delivered.`,
   'writes-lost': (name) => `${name} reports success, but its database writes are lost.`,
+  'calls-lost': (name) => `${name} reports success, but the changes that it sends to another server are lost.`,
   'records-given-up': formatPassedOn,
   'records-passed-on': formatPassedOn,
   'consumers-stopped': (name) => `Messages for ${name} are not being processed.`,

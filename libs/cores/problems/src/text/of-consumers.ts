@@ -1,12 +1,14 @@
 /** Words the causes that lie in consumer groups, in messages without a consumer, and in jobs under a lease. */
 import type { ConsumerGroup, GroupBacklog } from '@muster/contracts';
 import { formatCount, formatNames, formatNumber, formatSeconds, plain, reasonsOf, stuckRemedy } from '@muster/explain';
-import { type Facts, listServiceNames, type Watched } from '../input/facts.js';
+import { sumBy } from '@muster/reports';
+import { type Facts, listServiceNames } from '../input/facts.js';
 import { truncate } from '../input/limits.js';
 import type { Breakdown } from '../links/breakdown.js';
 import { filterByKind, type GroupSymptom, type JobSymptom, type UnconsumedSymptom } from '../symptoms/symptom.js';
 import { isScript } from '../verdict/of-consumers.js';
 import { joinSentences, quoteStored } from './phrases.js';
+import { adviseOnRelease } from './rollouts.js';
 import type { Wording, WordingContext, Words } from './words.js';
 
 /** A shorter time of growth says little about the rates. */
@@ -107,22 +109,31 @@ export function wordBacklog(general: Words, { service }: Breakdown, { incident }
   return { ...words, reason: joinSentences(wait, words.reason) };
 }
 
-function formatQueues(member: Watched, { reports }: Facts): string {
-  const queues = reports?.findReport(member)?.durations?.queues ?? [];
-  if (queues.length === 0) return '';
-  return `It worked on the ${queues.length === 1 ? 'queue' : 'queues'} ${plain(formatNames(queues))}.`;
-}
-
-export const wordUnconsumed: Wording<'unconsumed'> = ({ service, symptoms }, { facts }) => {
-  const { member, senders } = symptoms[0] as UnconsumedSymptom;
+export const wordUnconsumed: Wording<'unconsumed'> = ({ service: { name }, symptoms }, { release }) => {
+  const { member, queues } = symptoms[0] as UnconsumedSymptom;
+  const names = queues.flatMap((queue) => queue.name ?? []);
+  const where = `the ${names.length === 1 ? 'queue' : 'queues'} ${plain(formatNames(names))}`;
+  const senders = formatNames([...new Set(queues.flatMap((queue) => queue.senders))].sort());
+  const count = formatCount(
+    sumBy(queues, (queue) => queue.count),
+    'message',
+  );
+  const wait = formatSeconds(Math.max(...queues.map(({ sinceMs }) => sinceMs)));
+  const sent = `About ${count} from ${senders} have not been taken in ${wait}.`;
+  if (queues.every(({ isSubscribed }) => isSubscribed))
+    return {
+      title: `${name} has taken no job from ${where} since its restart`,
+      reason: joinSentences(sent, `${member.nodeId} subscribes, and the processes before it took such jobs promptly.`),
+      advice: joinSentences(
+        adviseOnRelease(release),
+        `Check that ${name} uses the same broker, database and prefix as ${senders}, and that the queue is not paused.`,
+      ),
+    };
+  const lastId = queues.find(({ isSubscribed }) => !isSubscribed)?.worker.nodeId;
   return {
-    title: `${service.name} has no consumers left, but messages are still being sent to it`,
-    reason: joinSentences(
-      `${member.nodeId} was the last to leave, with a clean shutdown.`,
-      formatQueues(member, facts),
-      `The messages are sent by members of ${formatNames(senders)}.`,
-    ),
-    advice: `Start a consumer of ${service.name}, or stop sending these messages.`,
+    title: `${name} has no consumers left, but messages are still being sent to it`,
+    reason: joinSentences(`${lastId} was the last consumer.`, names.length > 0 && `It worked on ${where}.`, sent),
+    advice: joinSentences(adviseOnRelease(release), `Start a consumer of ${name}, or stop sending these messages.`),
   };
 };
 

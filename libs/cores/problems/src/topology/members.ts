@@ -43,7 +43,7 @@ export function isCounted(member: Watched): boolean {
  * True if the member is of the same type as one of the other members: both take HTTP requests, or both do not.
  * One service may contain both servers and background workers, which cannot be compared.
  */
-export const isPeer = ({ httpUrl }: Watched, others: readonly Watched[]): boolean =>
+export const isPeer = ({ httpUrl }: Watched, others: readonly Pick<Watched, 'httpUrl'>[]): boolean =>
   others.some((other) => (other.httpUrl === null) === (httpUrl === null));
 
 /** Members that are not configured with a zone have this zone name. */

@@ -96,6 +96,7 @@ const FINDERS: { readonly [Kind in CauseKind]?: Finder<CauseOf<Kind>> } = {
     compare(service, { members: listMembersWithSymptoms(symptoms), sinceUnixMs: findOnset(symptoms) }, context),
   'dead-letters': findAtOnset,
   dry: findAtOnset,
+  unconsumed: findAtOnset,
   unused: findAtOnset,
   absent: findAtOnset,
   messages: findOfCallee,

@@ -65,6 +65,15 @@ export class Shop extends World {
     for (const nodeId of this.of(name)) this.results.set(nodeId, results);
   }
 
+  /** Lets the members leave, so that they send no more heartbeats. */
+  stop(name: string): void {
+    for (const nodeId of this.of(name)) {
+      this.set(nodeId, 'LEFT');
+      this.results.delete(nodeId);
+      this.stopHeartbeats(nodeId);
+    }
+  }
+
   recover(): void {
     this.show('web', { calls: [works(ORDERS)] });
     for (const service of ['orders', 'billing']) this.show(service, { calls: [works(DB)] });

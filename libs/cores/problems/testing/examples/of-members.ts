@@ -16,10 +16,10 @@ function loseZone(shop: Shop): void {
 
 function stopConsumer(shop: Shop): void {
   const durations = [{ of: 'handler of queue invoices', from: 0, n: '1', ms: 1 }];
-  shop.show('billing', { subscriptions: 'abc123', durations, calls: [works(DB)] });
-  shop.show('orders', { calls: [works('msg-dest://abc123')] });
+  shop.show('billing', { subscriptions: '773lll', durations, calls: [works(DB)] });
+  shop.show('orders', { calls: [works('msg-dest://773lll')] });
   shop.run(2);
-  shop.set(shop.of('billing'), 'LEFT');
+  shop.stop('billing');
 }
 
 function poisonPartition(shop: Shop): void {
@@ -118,7 +118,7 @@ function admitStranger(): GroupedWorld {
 
 export const OF_CONSUMERS: readonly Example[] = [
   inShop('group', 'A consumer fails on one record again and again.', poisonPartition),
-  inShop('unconsumed', 'The workers of a queue were stopped.', stopConsumer, 70),
+  inShop('unconsumed', 'The workers of a queue were stopped.', stopConsumer, 80),
   { kind: 'unheld', situation: 'A staging copy without an agent has joined a consumer group.', play: admitStranger },
   inShop('job', 'A job under a lease keeps failing.', (shop) => {
     const failure = { nodeId: 'billing-1', count: 3, error: 'Error: template invoice.hbs not found' };

@@ -25,6 +25,7 @@ import {
   countEnded,
   hasBegunAgain,
   type HistogramSums,
+  isUnchanged,
   subtractHistograms,
   subtractUsages,
   sumTotals,
@@ -249,10 +250,23 @@ export class Baselines {
       }
     }
     // An unchanged histogram is ignored, because a blocked process repeats its last report.
-    if (last?.n === histogram.n && last.untimed === histogram.untimed) return undefined;
-    const { from, n, ms, busyMs, failed, redirected, refused, untimed, uses } = histogram;
+    if (last !== undefined && isUnchanged(histogram, last)) return undefined;
+    const { from, n, ms, busyMs, failed, retried, redirected, refused, untimed, uses } = histogram;
     const endedCount = countEnded(histogram);
-    const current = { from, n, ms, busyMs, failed, redirected, refused, untimed, uses, endedCount, atMs: nowMs };
+    const current = {
+      from,
+      n,
+      ms,
+      busyMs,
+      failed,
+      retried,
+      redirected,
+      refused,
+      untimed,
+      uses,
+      endedCount,
+      atMs: nowMs,
+    };
     source.histograms.set(series, current);
     // A first histogram is not counted if it covers an unknown time. That is so if the start of the process was not
     // seen, and if the series may have waited for its place.
@@ -263,6 +277,7 @@ export class Baselines {
     const elapsedMs = nowMs - (last?.atMs ?? source.firstSeenMs);
     const increment = buildIncrement(series, histogram, last, Math.min(HISTOGRAM_ROUND_MS, Math.max(1000, elapsedMs)));
     applyIncrement(source, series, increment, histogram, nowMs);
+    series.ledger.calls?.noteRetried(computeIncrease(retried, last?.retried));
     return increment;
   }
 

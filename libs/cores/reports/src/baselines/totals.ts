@@ -115,6 +115,9 @@ export const computeIncrease = (current = 0, previous = 0): number =>
 export const countEnded = ({ n, untimed = 0 }: Pick<Histogram, 'n' | 'untimed'>): number =>
   n.split(',').reduce((sum, count) => sum + computeIncrease(Number(count)), untimed);
 
+export const isUnchanged = ({ n, untimed, retried }: Histogram, last: Omit<Histogram, 'of'>): boolean =>
+  n === last.n && untimed === last.untimed && retried === last.retried;
+
 /** True if a sum of the histogram has fallen, which happens only when the agent has begun that histogram again. */
 export const hasBegunAgain = (current: HistogramSums, previous: HistogramSums): boolean =>
   current.ms < previous.ms || current.endedCount < previous.endedCount;

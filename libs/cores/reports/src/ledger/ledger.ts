@@ -7,6 +7,7 @@ import { computeMisfit, computeTallyShare, fallsShort, isFarBelow } from '../lea
 import { FAILURES_MIN, HANDFUL, LAST_FAILURE_MS, PERIOD, RETRIES } from '../policy/index.js';
 import { isInTotals, isJob, isRequest, isTarget } from './routes.js';
 import { FailedWork, type FailureRules, type Period, type StoredFailures } from './failed-work.js';
+import { CallOutcomes } from './flows/call-outcomes.js';
 import { type Company, GoodWork } from './good-work.js';
 import { HurtClients, type Losers, type UsualClients } from './hurt-clients.js';
 import type { Clients } from './loss.js';
@@ -35,6 +36,8 @@ export class Ledger implements FailureRules {
   readonly failures: FailedWork;
   /** The field is undefined for jobs and for outgoing calls, which are neither redirected nor refused. */
   readonly goodWork: GoodWork | undefined;
+  /** Only the ledger of a target has this. */
+  readonly calls: CallOutcomes | undefined;
   /** This is the status code of the refusal that any member has reported most recently. */
   refusal: number | undefined;
   /** The failures of a handler may be the retries of one record, so only those of requests meet the earlier rows. */
@@ -48,6 +51,7 @@ export class Ledger implements FailureRules {
   ) {
     const { failures, answers, steadiness, clients, visitSize } = stored ?? {};
     this.failures = new FailedWork('failed', failures);
+    this.calls = isTarget(name) ? new CallOutcomes(this.failures) : undefined;
     this.isOfRequests = isRequest(name);
     const hasAnswers = !isJob(name) && !isTarget(name);
     this.goodWork = hasAnswers
@@ -174,7 +178,10 @@ export class Ledger implements FailureRules {
     this.step.succeeded = this.step.redirected = this.step.refused = this.step.failed = 0;
     const isAccepted = this.goodWork?.advance(step, company) === true;
     // Refused requests are not counted here, because those of a scanner would lower the share of failures.
-    return this.failures.advance({ count: succeeded + redirected + failed, failed, ms }, this) || isAccepted;
+    const count = succeeded + redirected + failed;
+    const areFailuresAccepted = this.failures.advance({ count, failed, ms }, this);
+    this.calls?.advance(count, failed);
+    return areFailuresAccepted || isAccepted;
   }
 
   /** Clients are counted only once a member tells them apart, so that the work before does not look free of losers. */

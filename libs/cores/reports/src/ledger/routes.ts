@@ -2,6 +2,8 @@
 
 import { UNCOUNTED_WORK } from '@muster/counting';
 
+const OF_QUEUE = 'handler of queue ';
+
 /** An agent counts the errors that are logged outside of all work under this name. Its unit of work is the second. */
 export const isUncountedWork = (route: string): boolean => route === UNCOUNTED_WORK;
 
@@ -14,7 +16,10 @@ export const isOverflow = (route: string): boolean => route === 'other routes';
 export const isHandler = (route: string): boolean => route.startsWith('handler ');
 
 /** True for the handler of a job queue. No sender waits for its reply, and no consumer group measures its lag. */
-export const isOfQueue = (route: string): boolean => route.startsWith('handler of queue ');
+export const isOfQueue = (route: string): boolean => route.startsWith(OF_QUEUE);
+
+export const findQueueName = (route: string): string | undefined =>
+  isOfQueue(route) ? route.slice(OF_QUEUE.length) : undefined;
 
 /** True for a message handler that a sender or a consumer group may be waiting for. */
 export const isAwaitedHandler = (route: string): boolean => isHandler(route) && !isOfQueue(route);

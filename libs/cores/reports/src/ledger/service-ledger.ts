@@ -4,7 +4,7 @@
  * coordinator that is cut off, does not look like traffic or successes that have vanished.
  */
 import type { Failures, Histogram, Results } from '@muster/contracts';
-import { ClientSketch } from '@muster/counting';
+import { ClientSketch, UNWRITTEN } from '@muster/counting';
 import { WINDOW_MS } from './window.js';
 import { computeKeptShare } from '../learning/fading-sum.js';
 import type { Company, GoodWork } from './good-work.js';
@@ -157,8 +157,10 @@ export class ServiceLedger implements Company {
     for (const { to, failures } of calls) this.noteError(to, failures, nodeId);
     for (const { of, outcome, n, sketch } of hurt) {
       const losers = { n, sketch: ClientSketch.decode(sketch) };
-      this.series.get(of)?.ledger.noteLosers(outcome, losers, this.all);
-      if (isInTotals(of)) this.all.noteLosers(outcome, losers, this.all, of !== '');
+      const ledger = this.series.get(of)?.ledger;
+      if (outcome === UNWRITTEN) ledger?.calls?.noteUnwritten(losers);
+      else ledger?.noteLosers(outcome, losers, this.all);
+      if (outcome !== UNWRITTEN && isInTotals(of)) this.all.noteLosers(outcome, losers, this.all, of !== '');
     }
   }
 

@@ -5,6 +5,7 @@
  */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
 import { classifyFailure } from './failure-class.js';
+import type { Loss } from './loss.js';
 import { type Evidence, isLoss } from './table.js';
 import { FAILURES_MIN, LAST_FAILURE_MS, OVERDUE_MS, STOPPED } from '../policy/index.js';
 
@@ -139,9 +140,12 @@ export function hasStopped(reports: readonly Figures[], failed: number): boolean
   return reports.every(({ failures }) => !failures || (failures.streak === 0 && failures.lastMs >= pauseMinMs));
 }
 
-/** Returns for how long the trouble has lasted at least, judging by the longest streak and by any overdue calls. */
-export const measureTroubleMs = (failing: readonly Figures[]): number =>
+/** Returns for how long the trouble has lasted at least, judging by streaks, overdue calls and a gradual loss. */
+export const measureTroubleMs = (
+  failing: readonly (Figures & { sinceOnset?: Pick<Loss, 'sinceMs'> | undefined; isGradual?: boolean })[],
+): number =>
   failing.reduce(
-    (longestMs, { overdue, failures }) => Math.max(longestMs, overdue ? OVERDUE_MS : 0, failures?.streakMs ?? 0),
+    (longestMs, { overdue, failures, isGradual, sinceOnset }) =>
+      Math.max(longestMs, overdue ? OVERDUE_MS : 0, failures?.streakMs ?? 0, (isGradual && sinceOnset?.sinceMs) || 0),
     0,
   );

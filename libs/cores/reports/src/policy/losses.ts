@@ -90,3 +90,9 @@ export const DRY = {
 export const OUTAGE_KEPT = 0.8;
 /** Whether other routes have taken over lost work shows after this time, and once this much work is lost. */
 export const TAKEOVER = { ms: 10_000, count: 10 };
+/**
+ * These values decide when the jobs of a queue have waited too long.
+ * - `waitMs`: a worker restarts, or is started on demand, within this time.
+ * - `timesLongestWait`: the wait must exceed every recent harmless one by this factor, so that batches raise no alarm.
+ */
+export const QUEUE = { waitMs: 60_000, timesLongestWait: 3 };

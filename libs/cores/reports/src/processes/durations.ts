@@ -8,8 +8,6 @@ import type { Histogram } from '@muster/contracts';
 export const BUCKETS = { firstMs: 0.25, perDoubling: 2, count: 48 };
 /** Histograms are kept for at most this many targets of a process, which is as many targets as an agent reports. */
 const TARGETS_MAX = 65;
-const QUEUES_MAX = 8;
-const QUEUE_HANDLER_PREFIX = 'handler of queue ';
 
 export const createBuckets = (): Float64Array => new Float64Array(BUCKETS.count);
 
@@ -20,8 +18,6 @@ interface LastTwoHistograms extends Pick<Histogram, 'from' | 'n'> {
 }
 
 export class Durations {
-  /** These are the names of the first few queues whose jobs the process has handled. */
-  readonly queues: string[] = [];
   private readonly histogramsByUrl = new Map<string, LastTwoHistograms>();
 
   /**
@@ -54,14 +50,9 @@ export class Durations {
   }
 
   private takeFirst({ of: name, from, n }: Histogram): void {
-    if (name.startsWith(QUEUE_HANDLER_PREFIX)) this.addQueue(name.slice(QUEUE_HANDLER_PREFIX.length));
     if (this.histogramsByUrl.size < TARGETS_MAX && name.includes('://')) {
       this.histogramsByUrl.set(name, { from, n, earlierFrom: 0, earlierN: '' });
     }
-  }
-
-  private addQueue(name: string): void {
-    if (this.queues.length < QUEUES_MAX && !this.queues.includes(name)) this.queues.push(name);
   }
 }
 

@@ -4,7 +4,8 @@
  */
 import type { CallReport } from '@muster/contracts';
 import { isInRotation } from '@muster/membership';
-import { type Address, addressIn, DESTINATION, type Member, type Owner } from './addresses.js';
+import { type Address, addressIn, type Member, type Owner } from './addresses.js';
+import { listDestinations } from '../ledger/flows/queues.js';
 import type { Report, ReportsView } from '../view.js';
 
 interface Subscriptions {
@@ -20,7 +21,7 @@ interface Subscriptions {
 
 /** Lists the URLs of the message patterns and queues to which the reporting member subscribes. */
 export const listSubscribedDestinations = (report: Report | undefined): string[] =>
-  (report?.subscriptions.match(/.{6}/g) ?? []).map((digest) => `${DESTINATION}://${digest}`);
+  listDestinations(report?.subscriptions ?? '');
 
 /** True if the member has a handler for the destination, or any Kafka consumer that subscribes to its topic. */
 export function isReaderOf({ to, destination }: CallReport, report: Report | undefined): boolean {

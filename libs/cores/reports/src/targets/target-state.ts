@@ -104,6 +104,8 @@ export function computeTargetState(target: Target): TargetState {
 
 function failsOnlyForSome(target: Target): boolean {
   const { failing } = target;
+  // The last seconds hold too few of such calls to say whose succeed.
+  if (failing.some(({ isGradual }) => isGradual)) return false;
   const calls = keepCallsToSameServers(target.calls, failing);
   const faultless = calls.filter((call) => hasRecentCalls(call) && !call.overdue && !call.slow && !call.failures);
   if (faultless.length > calls.length / 2) return true;

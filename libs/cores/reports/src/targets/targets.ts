@@ -14,6 +14,8 @@ import {
   createOwnerFinder,
 } from './addresses.js';
 import { findReceivers } from './destinations.js';
+import { addLostCalls, hasLostCalls } from './lost-calls.js';
+import type { Calls, Target } from './target.js';
 import {
   findLargestGroup,
   selectOutageReports,
@@ -25,39 +27,12 @@ import {
 import { STARTED_MS } from '../policy/index.js';
 import type { ReportsView } from '../view.js';
 
-/** Holds what one member reports about its calls to one address. */
-export interface Calls extends CallReport, OfServer {
-  readonly from: Member;
-}
+export type { Calls, Target } from './target.js';
 
 /** An identity says which server is really behind an address that a member calls. */
 export interface Identity extends OfServer {
   /** Calls to all addresses that have the same identity are grouped under this URL. */
   readonly url: string;
-}
-
-export interface Target {
-  /** A problem with this target has this key, such as `service/billing` or `dependency/db:5432`. */
-  readonly key: string;
-  /** The service is null if the target is a dependency. */
-  readonly service: string | null;
-  name: string;
-  scheme: string;
-  /** The place is `HOST:PORT`. If a dependency has several addresses, the place is the address that fails. */
-  place: string;
-  /** This list is empty if all members that have called the target are down or have stale reports. */
-  readonly calls: Calls[];
-  /**
-   * These failed calls do not count against the target. They went to a member that is away or has just started, while
-   * its service still has a serving member.
-   */
-  readonly excused: Calls[];
-  failing: Calls[];
-  /**
-   * True if the target is one of many hosts that its callers take from their data, such as a customer's webhook. Such a
-   * host never gets a problem of its own.
-   */
-  isExternal?: boolean;
 }
 
 export interface TargetFacts {
@@ -84,11 +59,13 @@ interface Resolved {
 export function listCallTargets(facts: TargetFacts, identify?: Identify): Target[] {
   const { reports, open } = facts;
   const targets = collectTargets(facts, identify);
+  const isAnyLost = hasLostCalls(reports);
   for (const target of targets) {
     const failing = findFailingCalls(target, open.has(target.key));
     target.failing = areUsualFailures(failing, target, reports) ? [] : failing;
-    nameByMajority(target);
     target.isExternal = isExternalHost(target, reports);
+    if (isAnyLost) target.failing.push(...addLostCalls(target, reports));
+    nameByMajority(target);
   }
   return targets;
 }
@@ -143,6 +120,8 @@ export function copyCalls(from: Member, call: CallReport, server: Calls['server'
     transactions: call.transactions,
     holders: call.holders,
     server,
+    sinceOnset: undefined,
+    isGradual: false,
   };
 }
 

@@ -76,6 +76,7 @@ function onStart(table: CallTable, request: Request): void {
   else if (call.isAtPool) call = calls.set(request, call.leavePool(ruleOf(request.path)));
   // An unconnected socket is no connection: `https-proxy-agent` uses such a socket to replay a refused tunnel.
   else if (connection === undefined && request.socket?.pending) return;
+  call.method = request.method;
   call.gotConnection(connection);
 }
 

@@ -71,6 +71,7 @@ export function observeFetch(table: CallTable): Undo[] {
       if (latest?.target.address === path) latest.awaitConnection();
     } else if (!request.upgrade) {
       latest = calls.set(request, wait?.leavePool(ruleOf(path)) ?? beginAt(table, origin, path, rule));
+      latest.method = request.method;
       latest.awaitConnection();
     }
   }

@@ -53,11 +53,14 @@ const STREAM_MS = 30_000;
 const TIMEOUT: Failure = { class: 'timeout', code: 'timeout' };
 const ESTABLISHED = { step: undefined };
 const PROXY_UNAUTHORIZED = 407;
+const CHANGING_METHODS: ReadonlySet<string | undefined> = new Set(['POST', 'PUT', 'PATCH', 'DELETE']);
 
 export class Call implements Outcome {
   /** The target that has last refused credentials. It is used if no context shows which work has made that call. */
   static lastUnauthorized: Target | undefined;
   operation: Running | undefined;
+  /** Only an HTTP call has a method. */
+  method: string | undefined;
   private readonly startedMs: number;
   private readonly responsiveMs: number;
   private readonly cohort: Cohort | undefined;
@@ -299,10 +302,30 @@ export class Call implements Outcome {
   private count(nowMs: number, durationMs: number, failure: Failure | undefined): void {
     const { target } = this;
     if (this.operation !== undefined) target.operations?.add(this.operation, durationMs, failure !== undefined);
+    if (failure === undefined) this.noteSuccessOfWork();
+    else if (!isCallersFault(failure)) this.use?.noteFailed(this.operationName, this.isAwaitedWrite);
     // While a server cuts bodies, a good head is not counted yet, or each cut call would also count as a success.
     if (this.isInBody && nowMs - target.cutBodyAtMs < TRAFFIC_WINDOW_MS) this.uncountedMs = durationMs;
     // A schema error does not count against the server, because the server did answer.
     else target.add(nowMs, durationMs, failure?.class === 'schema' ? undefined : failure);
+  }
+
+  private get operationName(): string {
+    return this.operation?.name ?? this.method ?? '';
+  }
+
+  /** Work that makes other calls meanwhile may not wait for this one, as with a report to a statistics server. */
+  private get isAwaitedWrite(): boolean {
+    if (this.write === undefined && !CHANGING_METHODS.has(this.method)) return false;
+    return this.work?.uses.every((use) => use === this.use || !use.isActiveSince(this.startedMs)) === true;
+  }
+
+  /** A write to another HTTP server may be the fallback for one that has failed. */
+  private noteSuccessOfWork(): void {
+    this.use?.noteSucceeded(this.operationName);
+    if (this.use === undefined || !CHANGING_METHODS.has(this.method)) return;
+    for (const { target, unfinished } of this.work?.uses ?? [])
+      if (unfinished !== undefined && target.scheme.startsWith('http')) unfinished.isWrite = false;
   }
 
   /** The name of the call's operation if that writes to a database, and otherwise undefined. */

@@ -2,15 +2,13 @@
  * Tracks the patterns and queues from which this process takes messages. Senders and consumers report a digest of the
  * masked name, by which coordinators match them. A digest of the real name would give away a phone number in that name.
  */
-import { DIGEST_LENGTH, SUBSCRIPTIONS_MAX } from '@muster/contracts';
-import { memoized, hashOf } from '@muster/counting';
+import { SUBSCRIPTIONS_MAX } from '@muster/contracts';
+import { computeDigest, memoized } from '@muster/counting';
 import { safely, type Undo } from '../hooks/guards.js';
 import { maskedName } from './work-names.js';
 
 /** Returns the digest of a destination, whose name begins with its library, as in `bullmq send-email`. */
-export const digestOf = memoized((destination) =>
-  hashOf(maskedName(destination)).toString(36).padStart(DIGEST_LENGTH, '0'),
-);
+export const digestOf = memoized((destination) => computeDigest(maskedName(destination)));
 
 const digests = new Set<string>();
 let joined = '';

@@ -128,7 +128,8 @@ export class Agent {
     for (const { call, target, failure } of plan.calls) {
       const ms = stretch * call.ms;
       target.add(endMs, ms, failure);
-      if (call.write !== undefined && failure === undefined) this.counter.errors.addWrite(call.to, call.write, work, endMs);
+      if (call.write !== undefined && failure === undefined)
+        this.counter.errors.addWrite(call.to, call.write, work, endMs);
       const use = work.use(target)!;
       use.begin(atMs);
       use.end((atMs += ms));
@@ -136,6 +137,8 @@ export class Agent {
       use.serverMs += ms;
       use.hasRecovered = failure === undefined;
       use.failure = failure ?? use.failure;
+      if (failure === undefined) use.noteSucceeded(call.write ?? '');
+      else use.noteFailed(call.write ?? '', call.write !== undefined || call.isPost === true);
     }
   }
 

@@ -12,7 +12,7 @@ export const checkPatience: Property = (seed, random) => {
   const site = new Site(seed, -SECONDS.before);
   const perSecond = drawMagnitude(random, 0.03, 2);
   site.deploy(SHOP, { memberCount: pick(random, [1, 2]) }, -SECONDS.before);
-  const twin = TWINS[seed % TWINS.length]!(site, -SECONDS.before);
+  const twin = TWINS[seed % TWINS.length]!(site, -SECONDS.before, perSecond);
   const receiver = new Receiver();
   for (let from = -SECONDS.before; from < SECONDS.after; from += SECONDS.step) {
     const step = { from, until: from + SECONDS.step };
@@ -31,6 +31,6 @@ export const checkPatience: Property = (seed, random) => {
   return {
     plays: [{ now: SECONDS.after, heard, format: () => [text, ...receiver.format([])] }],
     isApplied: true,
-    violation: alarm && `${text}: ${alarm.level} ${formatTime(alarm.second)}, "${alarm.problem.title}"`,
+    violation: alarm && `${text}: ${alarm.problem.severity} ${formatTime(alarm.second)}, "${alarm.problem.title}"`,
   };
 };

@@ -1,12 +1,12 @@
 /** Plays scripts on a queue. Its jobs are lost while its workers are gone, or are replaced by some that take none. */
-import { DESTINATION, DIGEST_LENGTH } from '@muster/contracts';
-import { handlerOfQueue, hashOf } from '@muster/counting';
+import { DESTINATION } from '@muster/contracts';
+import { computeDigest, handlerOfQueue } from '@muster/counting';
 import type { Work } from '../../member/work.js';
 import { pick } from '../system.js';
 import { type Deployment, SHOP, Site } from './site.js';
 import type { DrawSetting } from './stage.js';
 
-const DIGEST = hashOf('bullmq orders').toString(36).padStart(DIGEST_LENGTH, '0');
+const DIGEST = computeDigest('bullmq orders');
 
 export const WORKER = 'worker';
 export const WORKERS: Deployment = { memberCount: 1, subscriptions: DIGEST };

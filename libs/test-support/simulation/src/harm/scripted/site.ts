@@ -35,7 +35,11 @@ export class Site implements Omit<Stage, 'serve'> {
   /** Replaces all members of the service. The old ones leave cleanly. */
   deploy(service: string, { memberCount, version = '1.0', subscriptions = '' }: Deployment, now: number): void {
     for (const member of this.running.get(service) ?? []) {
-      this.leader.take({ kind: 'beat', nowMs: this.toMs(now), beat: member.beat({ from: now - 1, until: now }, 'left') });
+      this.leader.take({
+        kind: 'beat',
+        nowMs: this.toMs(now),
+        beat: member.beat({ from: now - 1, until: now }, 'left'),
+      });
       member.record = { ...member.record, status: 'LEFT', reason: 'left', changedAtUnixMs: unixMsOf(now) };
     }
     const members = Array.from({ length: memberCount }, (_, at) => {

@@ -14,7 +14,7 @@ export interface Twin {
   play(clients: readonly number[], step: Period): void;
 }
 
-type DrawTwin = (site: Site, startedAt: number) => Twin;
+type DrawTwin = (site: Site, startedAt: number, perSecond: number) => Twin;
 
 const covers = ({ from, until }: Period, second: number): boolean => from <= second && second < until;
 
@@ -27,11 +27,13 @@ const playCalls =
 const failInPart = (site: Site, dependency: Dependency, share: number): Work =>
   describeCaller(dependency, site.random.chance(share) ? 'failed' : 'good');
 
-const drawRetries: DrawTwin = (site) => {
+const drawRetries: DrawTwin = (site, _startedAt, perSecond) => {
   const [dependency, share] = [pick(site.random, [PARTNER, STORE]), pick(site.random, [0.12, 0.2, 0.4])];
   const [good, retried] = [describeCaller(dependency, 'good'), describeCaller(dependency, 'failed', 'good')];
   return {
     text: `${100 * share}% of the calls to ${dependency.call.to} begin to succeed only at the second attempt`,
+    // Ten failures within seconds are a warning before any retry is reported.
+    mayWarn: share * perSecond >= 0.3,
     play: playCalls(site, ({ from }) => (from >= 0 && site.random.chance(share) ? retried : good)),
   };
 };
@@ -87,6 +89,8 @@ const drawBatches: DrawTwin = (site, startedAt) => {
   return {
     text: `a worker ${isOnDemand ? 'starts and ' : ''}drains the queue every ${seconds} s`,
     play: playJobs(site, findRunAt, (step) => {
+      // The first wait teaches Muster the schedule. A worker that leaves before that looks like one that was stopped.
+      if (step.from === startedAt) return;
       if (isOnDemand && covers(step, findRunAt(step.from - 1))) site.deploy(WORKER, WORKERS, step.from);
       const stopAt = findRunAt(step.from - 1 - runSeconds) + runSeconds;
       if (isOnDemand && covers(step, stopAt)) site.deploy(WORKER, NO_WORKERS, step.from);
