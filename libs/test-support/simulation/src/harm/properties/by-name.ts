@@ -2,6 +2,7 @@
 import { checkBrowsing } from './browsing.js';
 import { checkDilution } from './dilution.js';
 import { checkDisguise } from './disguise.js';
+import { checkEpisode } from './episode.js';
 import { checkMonotony } from './monotony.js';
 import { checkOnce } from './once.js';
 import { checkPatience } from './patience.js';
@@ -17,6 +18,7 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
   browsing: checkBrowsing,
   dilution: checkDilution,
   disguise: checkDisguise,
+  episode: checkEpisode,
   monotony: checkMonotony,
   once: checkOnce,
   patience: checkPatience,

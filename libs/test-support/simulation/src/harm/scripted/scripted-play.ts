@@ -49,13 +49,17 @@ export class ScriptedPlay {
 
   /** Plays until that level is sent, but not beyond `second`. Returns when it was sent, or Infinity. */
   runUntilSent(level: 'warning' | 'page', second = this.lost.at(-1)!.second): number {
+    this.runUntil(second, () => this.receiver.findSentAt(level) < Infinity);
+    return this.receiver.findSentAt(level);
+  }
+
+  runUntil(second: number, isDone = (): boolean => false): void {
     const { least, most } = STEP_SECONDS;
-    while (this.now < second && this.receiver.findSentAt(level) === Infinity) {
+    while (this.now < second && !isDone()) {
       this.advance(Math.round(Math.min(most, Math.max(least, 2 / this.script.perSecond))));
       this.stage.evaluate(this.now);
       this.receiver.listen(this.stage.leader);
     }
-    return this.receiver.findSentAt(level);
   }
 
   format(): string[] {
