@@ -4,10 +4,11 @@
  */
 import type { Failures } from '@muster/contracts';
 import { ClientSketch } from '@muster/counting';
-import { CLIENTS, HANDFUL } from '../../policy/index.js';
+import { CLIENTS, FAILURES_MIN, HANDFUL } from '../../policy/index.js';
 import type { FailedWork } from '../failed-work.js';
 import type { Losers } from '../hurt-clients.js';
 import { findLeast } from '../table.js';
+import { WINDOW_MS } from '../window.js';
 
 /** Describes the calls of one service to one target, of which a tenth or more has been lost since an onset. */
 export interface LostCalls {
@@ -64,7 +65,7 @@ export class CallOutcomes {
   }
 
   /**
-   * `recentGoodCount` is the number of calls that members report as good since their last failure. `servedCount` is the
+   * `recentGoodCount` counts the calls in the members' windows if none of them has failed. `servedCount` is the
    * number of the service's clients, of which a few may be proxies for everybody.
    */
   findLoss(recentGoodCount: number, servedCount: number): LostCalls | undefined {
@@ -73,9 +74,11 @@ export class CallOutcomes {
     if (!loss?.isWidespread || !loss.toll || leading === undefined || sinceOnset === undefined) return undefined;
     if (sinceOnset.retried > sinceOnset.failed / 2) return undefined;
     // The loss is over once chance no longer explains the run of good calls.
-    const { lost, count } = loss.toll;
+    const { lost, count, ms } = loss.toll;
     const share = lost / (count + 1);
     if (-Math.log(1 - share) * Math.max(this.goodCount, recentGoodCount) >= CLIENTS.evidence) return undefined;
+    // If every window used to hold several failures, one without any shows the repair sooner.
+    if (recentGoodCount > 0 && lost * WINDOW_MS >= FAILURES_MIN * ms) return undefined;
     const { unwritten, clients } = sinceOnset;
     const hurt = servedCount < HANDFUL ? unwritten : Math.min(unwritten, clients?.count ?? 0);
     const held = account.held ?? loss.latest;
