@@ -2,7 +2,7 @@
 import type { LostCalls } from '../ledger/flows/call-outcomes.js';
 import { isTarget } from '../ledger/routes.js';
 import type { ServiceLedger } from '../ledger/service-ledger.js';
-import { hasStopped, sumBy } from '../ledger/window.js';
+import { sumBy } from '../ledger/window.js';
 import type { ReportsView } from '../view.js';
 import type { Calls, Target } from './target.js';
 
@@ -22,10 +22,8 @@ export function addLostCalls(target: Target, { baselines }: ReportsView): Calls[
   const troubled = target.calls.filter((report) => findSeries(report)?.ledger.failures.isWidespread);
   return [...Map.groupBy(troubled, findSeries)].flatMap(([series, reports]) => {
     const ofService = baselines.get(reports[0]?.from.service ?? '');
-    const failed = sumBy(reports, ({ failures }) => failures?.failed);
-    if (series === undefined || ofService === undefined || (failed > 0 && hasStopped(reports, failed))) return [];
-    const goodCount = failed > 0 ? 0 : sumBy(reports, ({ n }) => n);
-    const loss = series.ledger.calls?.findLoss(goodCount, ofService.ledger.all.failures.clients?.served ?? 0);
+    if (series === undefined || ofService === undefined) return [];
+    const loss = series.ledger.calls?.findLoss(reports, ofService.ledger.all.failures.clients?.served ?? 0);
     if (loss === undefined) return [];
     for (const report of reports) report.sinceOnset = loss;
     if (reports.some((report) => target.failing.includes(report)) || hasFailedWork(series.name, loss, ofService.ledger))

@@ -7,8 +7,9 @@ import { ClientSketch } from '@muster/counting';
 import { CLIENTS, FAILURES_MIN, HANDFUL } from '../../policy/index.js';
 import type { FailedWork } from '../failed-work.js';
 import type { Losers } from '../hurt-clients.js';
+import type { Toll } from '../loss.js';
 import { findLeast } from '../table.js';
-import { WINDOW_MS } from '../window.js';
+import { type Figures, sumBy, WINDOW_MS } from '../window.js';
 
 /** Describes the calls of one service to one target, of which a tenth or more has been lost since an onset. */
 export interface LostCalls {
@@ -65,24 +66,31 @@ export class CallOutcomes {
   }
 
   /**
-   * `recentGoodCount` counts the calls in the members' windows if none of them has failed. `servedCount` is the
-   * number of the service's clients, of which a few may be proxies for everybody.
+   * `reports` holds the last seconds of the service's members. `servedCount` is the number of its clients, of which a
+   * few may be proxies for everybody.
    */
-  findLoss(recentGoodCount: number, servedCount: number): LostCalls | undefined {
+  findLoss(reports: readonly Figures[], servedCount: number): LostCalls | undefined {
     const { sinceOnset, account } = this;
     const { loss, leading } = account;
     if (!loss?.isWidespread || !loss.toll || leading === undefined || sinceOnset === undefined) return undefined;
     if (sinceOnset.retried > sinceOnset.failed / 2) return undefined;
-    // The loss is over once chance no longer explains the run of good calls.
-    const { lost, count, ms } = loss.toll;
-    const share = lost / (count + 1);
-    if (-Math.log(1 - share) * Math.max(this.goodCount, recentGoodCount) >= CLIENTS.evidence) return undefined;
-    // If every window used to hold several failures, one without any shows the repair sooner.
-    if (recentGoodCount > 0 && lost * WINDOW_MS >= FAILURES_MIN * ms) return undefined;
+    if (this.hasEnded(loss.toll, reports)) return undefined;
     const { unwritten, clients } = sinceOnset;
     const hurt = servedCount < HANDFUL ? unwritten : Math.min(unwritten, clients?.count ?? 0);
     const held = account.held ?? loss.latest;
     const figures = { sinceMs: loss.sinceMs, count: Math.round(held.count), failed: Math.round(held.failed) };
     return { ...figures, failures: leading.failures, losesWrites: hurt >= HURT_MIN };
+  }
+
+  /**
+   * True once chance no longer explains the run of good calls. Where every window used to hold several failures, a
+   * pause in them shows the repair sooner, because members send their totals only in turns.
+   */
+  private hasEnded({ lost, count, ms }: Toll, reports: readonly Figures[]): boolean {
+    const pauseMs = Math.min(WINDOW_MS, ...reports.flatMap(({ failures }) => failures?.lastMs ?? []));
+    const recentCount = sumBy(reports, ({ n, failures }) => (failures?.streak ? 0 : n - (failures?.failed ?? 0)));
+    if (recentCount > 0 && lost * pauseMs >= FAILURES_MIN * ms) return true;
+    const goodCount = Math.max(this.goodCount, pauseMs < WINDOW_MS ? 0 : recentCount);
+    return -Math.log(1 - lost / (count + 1)) * goodCount >= CLIENTS.evidence;
   }
 }
