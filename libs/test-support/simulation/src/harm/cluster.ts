@@ -17,6 +17,11 @@ export const FACTS = { brakes: [], groups: [], kafkas: [], bus: null, minMembers
 const BYSTANDER = { work: { name: 'GET /items', answer: 200, ms: 10 }, perSecond: 5 };
 const UNMATCHED: Work = { name: UNROUTED, answer: 404, ms: 1 };
 
+const describeStray = (status: number): Work => ({
+  name: 'POST /*',
+  answer: { class: 'other', code: String(status) },
+  ms: 1,
+});
 const describeBystander = (service: string): Hop => ({ service, memberCount: 1, hasHandlers: false });
 
 export class Cluster {
@@ -54,8 +59,8 @@ export class Cluster {
     }
   }
 
-  serveUnmatched(count: number, step: Period, clients: Clients): void {
-    this.deal(0, UNMATCHED, count, step, clients);
+  serveUnmatched(status: number, count: number, step: Period, clients: Clients): void {
+    this.deal(0, status === UNMATCHED.answer ? UNMATCHED : describeStray(status), count, step, clients);
   }
 
   /** Replaces all members of a service. The new ones have no handlers for the operations named in `dropped`. */

@@ -1,7 +1,7 @@
 /** Says how a request ends in each hop, given what happens to it in the last one. */
 import { DESTINATION } from '@muster/contracts';
 import type { Call, MetError, Failure, Work } from '../member/work.js';
-import { bug, TIMEOUT } from '../week/services.js';
+import { bug, REFUSED, TIMEOUT } from '../week/services.js';
 import type { Loss } from './loss.js';
 import { getLastHop, type Hop, nameDigest, nameSeries, type Operation, type System } from './system.js';
 
@@ -62,6 +62,12 @@ function serve(system: System, { name, ms }: Operation, fate: Fate): Result {
   }
   if (fate.form === 'missing-reply') return { ...answer(200), reply: 'none' };
   if (fate.form === 'failure') return { ending: { answer: bug(name), ms, calls: [call] }, reply: 500 };
+  if (fate.form === 'store-down')
+    return { ending: { answer: { ...REFUSED, code: '500' }, ms, calls: [{ ...call, failure: REFUSED }] }, reply: 500 };
+  if (fate.form === 'store-locked') {
+    const ending = hang(system, { ...fate, share: 1 })!;
+    return { ending: { ...ending, calls: [{ ...call, ms: ending.ms, failure: TIMEOUT }] }, reply: 'none' };
+  }
   if (fate.evidence === 'failed-call')
     return answer(fate.status, { calls: [{ ...call, failure: STORE_FAILURE }], met: STORE_ERROR });
   return answer(fate.status, fate.evidence === 'new-error' ? { met: NEW_ERROR } : {});

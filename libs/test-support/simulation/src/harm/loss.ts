@@ -10,9 +10,19 @@ import { getLastHop, type Operation, pick, type System } from './system.js';
  * - `hanging`: the work begins, and never ends.
  * - `missing-reply`: the handler succeeds, and its reply never reaches the caller.
  * - `unreached`: the caller's requests never reach the hop. With a release, the hop has dropped their patterns.
+ * - `store-down` and `store-locked`: the hop fails, because its store refuses connections, or does not answer.
  * - `absent`: the requests do not arrive.
  */
-export type Form = 'failure' | 'refusal' | 'redirect' | 'hanging' | 'missing-reply' | 'unreached' | 'absent';
+export type Form =
+  | 'failure'
+  | 'refusal'
+  | 'redirect'
+  | 'hanging'
+  | 'missing-reply'
+  | 'unreached'
+  | 'store-down'
+  | 'store-locked'
+  | 'absent';
 
 /** What comes with refusals, and shows that they are not intended. */
 export type Evidence = 'failed-call' | 'new-error' | 'release';

@@ -142,7 +142,7 @@ export class Play {
         ? createGroup('extras', change.clientCount)
         : createVisitors('users', perSecond);
       const count = this.random.poisson(perSecond * (step.until - step.from));
-      if (operation === undefined) this.cluster.serveUnmatched(count, step, clients);
+      if (operation === undefined) this.cluster.serveUnmatched(status, count, step, clients);
       else this.cluster.serve(operation, status, count, step, clients);
     }
   }

@@ -10,6 +10,8 @@ export interface Heard {
   readonly second: number;
   readonly change: string;
   readonly problem: Problem;
+  /** True if the notification wakes somebody. */
+  readonly isPaging: boolean;
   /** The worst that the receiver believes to be open after the whole message. */
   readonly level: Level;
 }
@@ -29,7 +31,10 @@ export class Receiver {
       const isPaged = [...open.values()].some(({ severity }) => severity === 'critical');
       const level = isPaged ? 'page' : open.size > 0 ? 'warning' : 'nothing';
       const second = (atUnixMs - unixMsOf(0)) / 1000;
-      for (const { change, problem } of notifications) this.heard.push({ second, change, problem, level });
+      for (const { change, problem, decision } of notifications) {
+        const isNew = change === 'opened' || decision === 'now-critical' || decision === 'new-fault';
+        this.heard.push({ second, change, problem, level, isPaging: isNew && problem.severity === 'critical' });
+      }
     }
     this.messageCount = messages.length;
   }

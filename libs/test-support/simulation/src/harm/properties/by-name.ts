@@ -1,5 +1,6 @@
 /** Lists all properties under the names that `--property` takes. */
 import { checkBrowsing } from './browsing.js';
+import { checkCalm } from './calm.js';
 import { checkDilution } from './dilution.js';
 import { checkDisguise } from './disguise.js';
 import { checkEpisode } from './episode.js';
@@ -8,6 +9,7 @@ import { checkOnce } from './once.js';
 import { checkPatience } from './patience.js';
 import type { Property } from './property.js';
 import { checkQuiet } from './quiet.js';
+import { checkRepair } from './repair.js';
 import { checkRestraint } from './restraint.js';
 import { checkReturn } from './return.js';
 import { checkSilence } from './silence.js';
@@ -16,6 +18,7 @@ import { checkTruth } from './truth.js';
 
 export const PROPERTIES: Readonly<Record<string, Property>> = {
   browsing: checkBrowsing,
+  calm: checkCalm,
   dilution: checkDilution,
   disguise: checkDisguise,
   episode: checkEpisode,
@@ -23,6 +26,7 @@ export const PROPERTIES: Readonly<Record<string, Property>> = {
   once: checkOnce,
   patience: checkPatience,
   quiet: checkQuiet,
+  repair: checkRepair,
   restraint: checkRestraint,
   return: checkReturn,
   'no-silence': checkSilence,
