@@ -75,6 +75,7 @@ export class ErrorTable {
     const errors = this.takeErrorsOf(work, nowMs);
     if (status >= 400 && status < 500) {
       work.lostAtMs = nowMs;
+      this.uncounted?.addCounted(errors?.at(-1)?.error);
       if (errors !== undefined) this.list(tally, nowMs).addErrors(errors, Math.trunc(status), this.reader, nowMs);
       return;
     }
@@ -88,7 +89,8 @@ export class ErrorTable {
   }
 
   /** Drops the errors of work that has failed, because its failure is reported instead. */
-  addFailedWork(work: CountedWork, nowMs: number): void {
+  addFailedWork(work: CountedWork, error: unknown, nowMs: number): void {
+    this.uncounted?.addCounted(error);
     this.takeErrorsOf(work, nowMs);
     work.hasMetError = true;
     work.lostAtMs = nowMs;

@@ -133,7 +133,7 @@ export class RouteTable {
     work.name = name;
     route.durations.addWork(work, nowMs, true, sight.hasContext());
     this.hurt.add(name, 'failed', work.client);
-    errors.addFailedWork(work, nowMs);
+    errors.addFailedWork(work, failure.error, nowMs);
     flows.addWork(name, work, false);
 
     const isOptional = (target: CountedTarget): boolean =>

@@ -63,3 +63,19 @@ test('a timer that a refused request has started counts like any other, once tha
 test('a shell that does not see logs reports no clean time', () => {
   expect(play(log(LOGGED), { seesLogs: false })).toEqual([]);
 });
+
+describe.each(['failed', 'refused'])('beside work that has %s', (end) => {
+  function listLogged(counted: string): unknown[] {
+    const counts = play((counter, nowMs) => {
+      const [work, name] = [new CountedWork(nowMs - 1), 'handler Rooms.find'];
+      counter.errors.addError({ source: 'thrown', error: counted }, work, nowMs);
+      if (end === 'failed') counter.routes.failed(name, nowMs, work, { class: 'bug', code: '500', error: counted });
+      else counter.routes.succeeded(name, nowMs, work, 400);
+      log(LOGGED)(counter, nowMs);
+    });
+    return counts.flatMap(({ errors = [] }) => errors);
+  }
+
+  test('the log line of its error is left out', () => expect(listLogged('TypeError: no room')).toEqual([]));
+  test('that of another error counts', () => expect(listLogged('TypeError: no rate')).toHaveLength(12));
+});

@@ -15,17 +15,32 @@ const CLEAN_AFTER_MS = { first: 30_000, later: 600_000 };
 const AFTER_ERROR_MS = 60_000;
 /** Only the first errors of an interval are read, so that a storm of them costs little. */
 const ERRORS_MAX = 32;
+/** A logged error is compared with the errors of this many latest pieces of lost work. */
+const COUNTED_MAX = 4;
+
+interface Logged {
+  readonly met: MetError;
+  /** Holds the errors of the work that was lost just before. */
+  readonly counted: readonly unknown[];
+}
 
 export class UncountedErrors {
   private readonly tally = new ErrorTally(UNCOUNTED_WORK);
-  private readonly errors: MetError[] = [];
+  private readonly logged: Logged[] = [];
+  private counted: readonly unknown[] = [];
   private errorAtMs = -Infinity;
   private dueAtMs: number | undefined;
 
   constructor(private readonly reader: ErrorReader) {}
 
   add(met: MetError): void {
-    if (met.source === 'log' && !met.isWarning && this.errors.length < ERRORS_MAX) this.errors.push(met);
+    const { logged, counted } = this;
+    if (met.source === 'log' && !met.isWarning && logged.length < ERRORS_MAX) logged.push({ met, counted });
+  }
+
+  /** Notes the error of work that has failed or was refused, because a framework may log it outside of that work. */
+  addCounted(error: unknown): void {
+    if (error !== undefined) this.counted = [error, ...this.counted.slice(0, COUNTED_MAX - 1)];
   }
 
   /**
@@ -34,7 +49,7 @@ export class UncountedErrors {
    */
   take(spanMs: number, nowMs: number, isExplained: boolean): ErrorCount | undefined {
     const { tally } = this;
-    const errors = this.errors.splice(0);
+    const errors = this.takeUncounted();
     const seconds = Math.round(spanMs / 1000);
     this.dueAtMs ??= nowMs - spanMs + CLEAN_AFTER_MS.first;
     tally.n = seconds;
@@ -49,5 +64,17 @@ export class UncountedErrors {
     this.dueAtMs = nowMs + CLEAN_AFTER_MS.later;
     const count = tally.take(UNCOUNTED_WORK, nowMs);
     return { ...count, ...(count.errors && { errors: count.errors.map((error) => ({ ...error, n: seconds })) }) };
+  }
+
+  /** Errors are compared by their place, or else by their words, because a log line may hold only the text of one. */
+  private takeUncounted(): MetError[] {
+    const { reader, counted: latest } = this;
+    const identify = (error: unknown): string =>
+      reader.findPlace(error) ?? (reader.readMessage(error) || reader.identify(error).name);
+    this.counted = [];
+    return this.logged.splice(0).flatMap(({ met, counted }) => {
+      const id = identify(met.error);
+      return [...new Set([...counted, ...latest])].some((error) => identify(error) === id) ? [] : met;
+    });
   }
 }
