@@ -110,6 +110,23 @@ test('a quiet service that fails its three requests of a minute is reported with
   );
 });
 
+test.each([
+  ['1.0', 1],
+  ['1.1', 0],
+])('100 s after rare crashes of 1.0, a service that runs %s has %i problems', (version, count) => {
+  const [nodeId = ''] = world.add('leaky', 1, { tags: { version: '1.0' } });
+  for (const incarnation of [1, 2, 3]) {
+    world.run(160, 5);
+    const crash = { isAtStart: false, cause: 'exception', error: 'RangeError: no memory', version: '1.0' } as const;
+    world.reports.takeExit({ nodeId, service: 'leaky', incarnation, ...crash }, world.nowUnixMs);
+  }
+  world.run(10);
+  expect(world.open).toMatchObject([{ key: 'service/leaky' }]);
+  world.set(nodeId, 'HEALTHY', '', { tags: { version } });
+  world.run(90, 5);
+  expect(world.open).toHaveLength(count);
+});
+
 test("crashes at start are one problem through Kubernetes' back-off, also of a service that never joined", () => {
   for (const [incarnation, seconds] of [10, 20, 40, 80, 160, 300, 300].entries()) {
     world.reports.takeExit(

@@ -153,7 +153,10 @@ export function findCrashSymptoms({ facts, topology }: Context): CrashSymptom[] 
   return [...reconstructOlderCrashes(reported, facts), ...reported].map((crash) => {
     const service = topology.getService(crash.service);
     const { lastAgoMs, gapMs, isAtStart, count, firstAgoMs } = crash;
-    const loopOverAfterMs = Math.max(LOOP_OVER_AFTER.leastMs, LOOP_OVER_AFTER.timesGap * gapMs);
+    // A slow leak crashes rarely. Its next crash is not awaited once another version has replaced the one that leaks.
+    const isReplaced =
+      crash.version !== undefined && service.expected.every(({ tags }) => tags['version'] !== crash.version);
+    const loopOverAfterMs = Math.max(LOOP_OVER_AFTER.leastMs, isReplaced ? 0 : LOOP_OVER_AFTER.timesGap * gapMs);
     const isOngoing = service.servingCount === 0 || lastAgoMs < loopOverAfterMs;
     const isResolved = isAtStart && isDealtWith(service.key, convertToUnixMs(lastAgoMs, facts), facts);
     const isMaterial = isOngoing && !isResolved && (isAtStart || count >= PATTERN_FROM);
