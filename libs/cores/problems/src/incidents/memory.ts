@@ -1,13 +1,13 @@
 /**
  * Decides what the next evaluation remembers: which services and servers each incident has harmed, and in which of them
- * it has kept requests or messages waiting.
+ * it has kept requests or messages waiting, and which failing routes it has explained.
  *
  * The figures of a service show an incident for a while after it has ended. With this memory, later evaluations do not
  * take those figures for a new failure or a new slowdown.
  */
-import { FAILURES_MIN, isHandler } from '@muster/reports';
+import { FAILURES_MIN, isHandler, SETTLING_MS } from '@muster/reports';
 import { hasWaited } from '../input/errors.js';
-import type { LastHarm, Memory } from '../input/past.js';
+import { identifyRoute, type LastExplanation, type LastHarm, type Memory } from '../input/past.js';
 import { getTraits } from '../links/traits.js';
 import { isAfterFailure, listSlowWork } from '../symptoms/of-slow-work.js';
 import { filterByKind, type Symptom } from '../symptoms/symptom.js';
@@ -23,7 +23,23 @@ export function rememberIncidents(incidents: readonly Incident[], context: Conte
     for (const key of listHarmedKeys(incident, topology)) harmed.set(key, harm);
     for (const key of listHeldUpKeys(incident, topology)) heldUp.set(key, harm);
   }
-  return { seenSince: past.seenSince, openAt: past.openAt, harmed, heldUp };
+  return {
+    seenSince: past.seenSince,
+    openAt: past.openAt,
+    harmed,
+    heldUp,
+    explained: rememberExplained(incidents, context),
+  };
+}
+
+/** A cause may be missed for a moment, so it counts as ended only after some seconds. */
+function rememberExplained(incidents: readonly Incident[], { facts, past }: Context): Map<string, LastExplanation> {
+  const explained = new Map<string, LastExplanation>();
+  for (const [id, { atUnixMs }] of past.explained)
+    explained.set(id, { atUnixMs, hasEnded: past.agoMs(atUnixMs) >= SETTLING_MS });
+  for (const work of incidents.flatMap(({ symptoms }) => filterByKind('failed', symptoms)))
+    explained.set(identifyRoute(work), { atUnixMs: facts.nowUnixMs, hasEnded: false });
+  return explained;
 }
 
 /**

@@ -5,7 +5,7 @@
  */
 import type { Affected, Problem, ProblemSymptom } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
-import { RECENT_MS, RECOVERY_MS } from '@muster/reports';
+import { LAST_FAILURE_MS, RECENT_MS, RECOVERY_MS, SETTLING_MS } from '@muster/reports';
 import type { Facts } from './facts.js';
 import { ADDRESS_FAULT, SLOW_FAULT } from './fault.js';
 
@@ -28,6 +28,12 @@ export interface LastHarm {
   readonly atUnixMs: number;
 }
 
+export interface LastExplanation {
+  readonly atUnixMs: number;
+  /** True once later evaluations have found no cause for the failures any more. */
+  readonly hasEnded: boolean;
+}
+
 /** Holds what one evaluation hands to the next. */
 export interface Memory {
   /**
@@ -40,9 +46,20 @@ export interface Memory {
   readonly harmed: ReadonlyMap<string, LastHarm>;
   /** Maps the key of a service to the last time at which a failure kept its requests, messages or jobs waiting. */
   readonly heldUp: ReadonlyMap<string, LastHarm>;
+  /** Maps the id of a route to the last time at which a problem explained its failures. */
+  readonly explained: ReadonlyMap<string, LastExplanation>;
 }
 
-export const NO_MEMORY: Memory = { seenSince: new Map(), openAt: new Map(), harmed: new Map(), heldUp: new Map() };
+export const NO_MEMORY: Memory = {
+  seenSince: new Map(),
+  openAt: new Map(),
+  harmed: new Map(),
+  heldUp: new Map(),
+  explained: new Map(),
+};
+
+export const identifyRoute = ({ key, route }: { readonly key: string; readonly route: string }): string =>
+  `${key} ${route}`;
 
 export const isSlowdown = ({ fault }: JudgedProblem): boolean => fault?.startsWith(SLOW_FAULT) === true;
 
@@ -66,6 +83,7 @@ export class Past implements Memory {
   readonly openAt: Map<string, number>;
   readonly harmed: Map<string, LastHarm>;
   readonly heldUp: Memory['heldUp'];
+  readonly explained: Memory['explained'];
   /** Holds the observations of the previous evaluation. */
   readonly seenBefore: Memory['seenSince'];
   private readonly nowUnixMs: number;
@@ -83,6 +101,9 @@ export class Past implements Memory {
     ]);
     this.openAt = new Map([...memory.openAt].filter(([, atUnixMs]) => this.agoMs(atUnixMs) < RECENT_MS));
     this.harmed = new Map([...memory.harmed].filter(([, { atUnixMs }]) => this.agoMs(atUnixMs) < RECOVERY_MS));
+    this.explained = new Map(
+      [...memory.explained].filter(([, { atUnixMs }]) => this.agoMs(atUnixMs) < LAST_FAILURE_MS.until),
+    );
     for (const problem of this.problems) {
       this.openAt.set(problem.key, nowUnixMs);
       for (const { key, severity } of problem.affected ?? [])
@@ -94,6 +115,13 @@ export class Past implements Memory {
   isReported(key: string, route: string): boolean {
     const { symptoms = [] } = this.findProblem(key) ?? {};
     return symptoms.some(({ routeIds }) => routeIds?.includes(hashId(route)));
+  }
+
+  /** True if a problem has explained the route's last failure, which was that long ago, and its cause has ended since. */
+  isRepaired(key: string, route: string, failureAgoMs: number): boolean {
+    const last = this.explained.get(identifyRoute({ key, route }));
+    // A report is some seconds old, so its last failure seems later than it was.
+    return last?.hasEnded === true && failureAgoMs + SETTLING_MS >= this.agoMs(last.atUnixMs);
   }
 
   findProblem(key: string): JudgedProblem | undefined {

@@ -26,13 +26,17 @@ const SELF_EXPLAINING_CLASSES = ['schema', 'pool', 'local', 'starved', 'disk'];
 
 /**
  * Groups symptoms by route, with the route that has the most failures first. Scheduled jobs and unnamed routes come
- * last. A failed job counts as failing until its next run, and must not outrank the routes that fail now.
+ * last. A failed job counts as failing until its next run, and must not outrank the routes that fail now. Nor must an
+ * error that has always been there outrank a new one that is bad enough for a problem.
  */
 export function groupByRoute(symptoms: readonly WorkSymptom[]): WorkSymptom[][] {
   const comesLast = ([first]: readonly WorkSymptom[]): boolean =>
     isJob(first?.route ?? '') || first?.route === ANY_ROUTE;
+  const isNews = (ofRoute: readonly WorkSymptom[]): boolean =>
+    ofRoute.some(({ isMaterial, isOld }) => isMaterial && !isOld);
   return [...Map.groupBy(symptoms, ({ route }) => route).values()].sort((a, b) => {
     if (comesLast(a) !== comesLast(b)) return comesLast(a) ? 1 : -1;
+    if (isNews(a) !== isNews(b)) return isNews(a) ? -1 : 1;
     return countRouteFailures(b) - countRouteFailures(a);
   });
 }

@@ -4,6 +4,7 @@
  */
 import { FAILURES_MIN } from '@muster/reports';
 import { isAnyBlindTo, mayFailOnUnseenCall } from '../input/observation.js';
+import { identifyRoute } from '../input/past.js';
 import { countRouteFailures } from '../symptoms/of-work.js';
 import type { WorkSymptom } from '../symptoms/loss.js';
 import { isSlowness, filterByKind, type Symptom } from '../symptoms/symptom.js';
@@ -46,7 +47,6 @@ export function explainByOwnFault(graph: Graph, context: Context): void {
  * failures. Those few are the route's ordinary errors, and must not become a second cause.
  */
 function findOrdinaryErrors(unexplained: readonly Symptom[], explained: ReadonlySet<Symptom>): Set<Symptom> {
-  const identifyRoute = ({ key, route }: WorkSymptom): string => `${key} ${route}`;
   const explainedWork = filterByKind('failed', [...explained]).filter(({ isMaterial }) => isMaterial);
   const explainedRoutes = new Set(explainedWork.map(identifyRoute));
   return new Set(

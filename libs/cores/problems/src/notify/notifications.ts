@@ -4,11 +4,12 @@
  * of a problem only if it may have got the opening.
  */
 import type { Affected, Problem, ProblemChange } from '@muster/contracts';
-import { SETTLING_MS } from '@muster/reports';
+import { RISING_MS, SETTLING_MS } from '@muster/reports';
 import { RESTART_KEY } from '../input/facts.js';
-import { isPage } from '../severity/severity.js';
+import { isPage, LOWEST_SEVERITY } from '../severity/severity.js';
 import type { TrackedProblem } from '../state/conditions.js';
 import { readLastSent } from '../state/last-sent.js';
+import { isFailureOfRunningMembers } from '../state/life-cycle.js';
 import { UNCONFIRMED } from '../state/log-name.js';
 import { isSameProblem, muteOf, type NotificationLogEntry, type ProblemState } from '../state/problem-state.js';
 import { compareWorstFirst } from '../state/review.js';
@@ -159,17 +160,33 @@ function findPending(situation: Situation, options: NotifyOptions): Pending | un
 
 /** Finds the notification for a receiver that is not known to have got any message about the problem. */
 function findFirstMessage(situation: Situation, options: NotifyOptions): Pending | undefined {
-  const { problem, unconfirmed, selected, isHeld } = situation;
+  const { unconfirmed, selected, isHeld } = situation;
+  const mayBeBrief = unconfirmed === undefined && mayBeBriefLoss(situation.problem, options);
+  // The page waits for the next failure. If none comes, the loss is over, and nobody need wake for it.
+  if (mayBeBrief && situation.problem.closedAtUnixMs === undefined) return undefined;
+  const problem = mayBeBrief ? { ...situation.problem, severity: LOWEST_SEVERITY } : situation.problem;
   const takesSeverity = isPage(problem.severity) || !selected.takesOnlyPages;
   if (selected.subjects?.length !== 0 && takesSeverity && !isHeld) {
     const delayMs = computeOpeningDelayMs(problem, options.waitMs);
-    return buildPending(situation, 'opened', computeWaitedShare(problem.openedAtUnixMs, delayMs, options));
+    return buildPending(
+      { ...situation, problem },
+      'opened',
+      computeWaitedShare(problem.openedAtUnixMs, delayMs, options),
+    );
   }
   if (unconfirmed === undefined || problem.closedAtUnixMs !== undefined) return undefined;
   // An unconfirmed opening may have paged the receiver, so an improvement is sent even though
   // the opening is not retried.
   const hasImproved = decide(situation, unconfirmed, options) === 'improvement';
   return hasImproved ? findChange({ ...situation, lastSent: unconfirmed }, 'improvement') : undefined;
+}
+
+/** True for a critical problem whose failures have stopped within seconds of its start, and for the first time. */
+function mayBeBriefLoss(problem: TrackedProblem, { nowUnixMs }: NotifyOptions): boolean {
+  const { severity, openedAtUnixMs, closedAtUnixMs, isPaused, returns } = problem;
+  const hasStopped = closedAtUnixMs !== undefined || isPaused === true;
+  const isYoung = Math.abs((closedAtUnixMs ?? nowUnixMs) - openedAtUnixMs) < RISING_MS.from;
+  return isPage(severity) && isFailureOfRunningMembers(problem) && hasStopped && isYoung && returns === undefined;
 }
 
 /** Finds the next notification for a receiver that has already got a message about the problem. */

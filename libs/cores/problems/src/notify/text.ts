@@ -18,7 +18,7 @@ import {
   splitAdvice,
 } from '@muster/explain';
 import { isPage } from '../severity/severity.js';
-import { type TrackedProblem, removeTrackingFields } from '../state/conditions.js';
+import { type TrackedProblem, findLeadingStart, removeTrackingFields } from '../state/conditions.js';
 import { OPEN_MAX } from '../state/problem-state.js';
 import { isSymptomAmong } from '../state/symptom-ids.js';
 import { NO_ZONE } from '../topology/members.js';
@@ -195,8 +195,8 @@ function listLines(notification: ProblemNotification, sender: Sender): string[] 
  * and to acknowledge or mute the problem. It comes last, so that a phone's notification has room for the title.
  */
 function formatFooter({ change, problem }: ProblemNotification, { formatTime }: Sender): string {
-  const { key, zone, openedAtUnixMs } = problem;
-  const start = change === 'closed' ? '' : `Started at ${formatTime(openedAtUnixMs).slice(11, 19)} UTC. `;
+  const { key, zone } = problem;
+  const start = change === 'closed' ? '' : `Started at ${formatTime(findLeadingStart(problem)).slice(11, 19)} UTC. `;
   return `${start}${zone === NO_ZONE ? '' : `Key: ${plain(key)}`}`.trim();
 }
 

@@ -3,7 +3,7 @@
  * to report, or when Muster does not observe a service's requests, messages or jobs.
  */
 import type { EvidenceKind } from '@muster/contracts';
-import { HANDFUL, listCallingServices } from '@muster/reports';
+import { HANDFUL, listCallingServices, ORDINARY_SHARE } from '@muster/reports';
 import type { Facts } from '../input/facts.js';
 import { isAnyBlindTo, mayHideTrouble } from '../input/observation.js';
 import type { Cause, CauseOf, ZoneCause } from '../links/cause.js';
@@ -116,3 +116,12 @@ export function presumeUntriedStillFails(symptoms: readonly Symptom[]): Harm[] {
   const sufferer = symptoms.find((symptom) => isOf(symptom, 'calls', 'failed'));
   return sufferer !== undefined && isUntried ? [{ kind: 'unobserved', key: sufferer.key }] : [];
 }
+
+/**
+ * Presumes that the harm goes on while a route's account shows the loss of a tenth. This rule too is applied only to
+ * problems that are already critical, because the last seconds of a quiet route often hold few failures by chance.
+ */
+export const presumeLossGoesOn = (symptoms: readonly Symptom[]): Harm[] =>
+  filterByKind('failed', symptoms)
+    .filter(({ sinceOnset, isOnTop }) => !isOnTop && (sinceOnset?.share ?? 0) >= ORDINARY_SHARE)
+    .map(({ key, route }) => ({ kind: 'part-fails', key, route }));

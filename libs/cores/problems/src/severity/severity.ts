@@ -14,7 +14,7 @@ import { type Context, type Service, readNewestTag } from '../topology/topology.
 import { withClientsOfEntry } from './counted-once.js';
 import { findWorstHarm, type Harm, isWorseHarm } from './harm.js';
 import { assessHarm } from './observed-harm.js';
-import { doubtHarmless, presumeHarms, presumeUntriedStillFails } from './presumed-harm.js';
+import { doubtHarmless, presumeHarms, presumeLossGoesOn, presumeUntriedStillFails } from './presumed-harm.js';
 
 /** A team sets this tag to `never` or `always`, to override whether harm to its service pages. */
 const PAGING_TAG = 'paging';
@@ -111,7 +111,7 @@ function listPresumedHarms(causes: readonly Cause[], symptoms: readonly Symptom[
   // A critical problem stays critical during a pause in the traffic only if this cause must have made it critical. With
   // a second cause or a member that was down, the severity may have come from those instead.
   const wasCriticalForThis = causes.length === 1 && isPage(earlier?.severity) && !earlier?.downCount;
-  return wasCriticalForThis ? [...harms, ...presumeUntriedStillFails(symptoms)] : harms;
+  return wasCriticalForThis ? [...harms, ...presumeUntriedStillFails(symptoms), ...presumeLossGoesOn(symptoms)] : harms;
 }
 
 /**

@@ -7,7 +7,7 @@
  * causes no more messages.
  */
 import type { Problem, ProblemSymptom } from '@muster/contracts';
-import { CALM_TIMES_MAX, FLAPS_FROM_RETURNS, RISING_MS } from '@muster/reports';
+import { CALM_TIMES_MAX, FLAPS_FROM_RETURNS, RISING_MS, UNFOLDING_MS } from '@muster/reports';
 import { isPage } from '../severity/severity.js';
 import { type Repair, findRepair } from '../input/fault.js';
 import type { Culprit, TrackingFields } from '../verdict/verdict.js';
@@ -107,6 +107,7 @@ export const removeTrackingFields = ({
   crashedKeys: _crashedKeys,
   lostShare: _lostShare,
   failureIds: _failureIds,
+  isPaused: _isPaused,
   lossTrend: _lossTrend,
   totalsAtUnixMs = -1,
   lostWork,
@@ -127,6 +128,17 @@ export function chooseSymptomConditionId(symptom: ProblemSymptom, conditions: re
     ({ symptomIds }) => symptomIds !== undefined && isSymptomAmong(symptom, symptomIds),
   );
   return condition?.id ?? `symptom/${symptom.id}`;
+}
+
+/** Returns when the leading trouble began. That is the problem's start, unless it has joined an older problem. */
+export function findLeadingStart({
+  symptoms: [leading] = [],
+  conditions = [],
+  openedAtUnixMs,
+}: TrackedProblem): number {
+  const leadingId = leading && chooseSymptomConditionId(leading, conditions);
+  const { sinceUnixMs = 0 } = conditions.find(({ id }) => id === leadingId) ?? {};
+  return sinceUnixMs - openedAtUnixMs >= UNFOLDING_MS ? sinceUnixMs : openedAtUnixMs;
 }
 
 /** Lists the repairs that the problem's faults call for. The repair for the leading fault comes first. */
@@ -169,7 +181,12 @@ function collectSeenConditions(
   problem: TrackedProblem,
   conditions: readonly Condition[],
 ): Map<string, readonly string[]> {
+  // An evaluation that names no fault has too little evidence, which is no sign that the known fault is repaired.
+  const presumed = conditions.filter(
+    ({ id, hasEnded }) => problem.faultKind === undefined && isRepairCondition(id) && !hasEnded,
+  );
   const ids = [
+    ...presumed.map(({ id }) => id),
     ...(isPage(problem.severity) ? [PAGING] : []),
     ...listRepairs(problem).map(buildRepairConditionId),
     buildCulpritConditionId(readCulprit(problem)),

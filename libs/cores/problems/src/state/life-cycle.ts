@@ -65,6 +65,9 @@ function isRelapseOfWarning(finding: Finding, closed: Problem, { nowUnixMs }: Up
 const isWarningOfRunningMembers = ({ severity, kind, downCount }: Finding): boolean =>
   !isPage(severity) && RUNNING_KINDS.includes(kind) && downCount === undefined;
 
+export const isFailureOfRunningMembers = ({ kind, downCount }: Problem): boolean =>
+  (kind === 'failing' || kind === 'down') && downCount === undefined;
+
 const hasClosedRecently = ({ closedAtUnixMs = 0 }: Problem, { nowUnixMs, closeAfterMs }: UpkeepContext): boolean =>
   nowUnixMs - closedAtUnixMs < computeReturnWindowMs(closeAfterMs);
 
@@ -169,10 +172,9 @@ export function endProblem(
  * open.
  */
 function computeClosingDelayMs(problem: Problem, closeAfterMs: number): number {
-  const { returns, openedAtUnixMs, closedAtUnixMs = 0, downCount, kind } = problem;
-  const isFailureOfRunningMembers = (kind === 'failing' || kind === 'down') && downCount === undefined;
+  const { returns, openedAtUnixMs, closedAtUnixMs = 0 } = problem;
   const wasBrief = closedAtUnixMs - openedAtUnixMs < closeAfterMs / 2;
-  const leastMs = isFailureOfRunningMembers && wasBrief ? 2 * closeAfterMs : closeAfterMs;
+  const leastMs = isFailureOfRunningMembers(problem) && wasBrief ? 2 * closeAfterMs : closeAfterMs;
   const pauseMs = returns?.pauseMs ?? 0;
   const ofWarningMs = isWarningOfRunningMembers(problem) ? Math.min(2 * pauseMs, RELAPSE_MS) : 0;
   return Math.max(leastMs, computeDampedCalmMs(pauseMs, closeAfterMs), ofWarningMs);

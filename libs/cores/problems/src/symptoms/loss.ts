@@ -42,6 +42,8 @@ export interface WorkSymptom extends Lost<'failed'> {
   readonly isEstablished: boolean;
   /** True if only one of many clients fails, or else only requests beyond the usual ones. */
   readonly isOnTop: boolean;
+  /** True if the route usually has this error, or has long failed without ever succeeding. */
+  readonly isOld?: boolean;
   /** True if the member is marked as failing because of errors, and this route has the most errors on that member. */
   readonly isMarked: boolean;
 }

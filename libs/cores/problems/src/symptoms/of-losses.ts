@@ -13,6 +13,7 @@ import {
 } from '@muster/reports';
 import { getFreshReport, convertToUnixMs, type Facts } from '../input/facts.js';
 import { isHiddenFault } from '../input/fault.js';
+import { identifyRoute } from '../input/past.js';
 import { findSuspectRelease } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { ANY_ROUTE, computeLostRate, type Found, losesWrites, type LossSymptom } from './loss.js';
@@ -48,11 +49,11 @@ const readNowMs = ({ reports }: Facts): number => reports?.nowMs ?? 0;
 const isHanging = (service: Service, isOfRoute: (route: string) => boolean, facts: Facts): boolean =>
   service.expected.some((member) => getFreshReport(member, facts)?.waiting.some(({ route }) => isOfRoute(route)));
 
-/** A route may have been retired. */
-function findUnused({ ledger }: BaselinesView, service: Service, { facts }: Context): Found[] {
+/** A route may have been retired. One that has just failed is left out, because clients who have given up return late. */
+function findUnused({ ledger }: BaselinesView, service: Service, { facts, past }: Context): Found[] {
   return sortByLoss(
     ledger.unusual.flatMap(({ name: route, ledger: { goodWork } }): Found | [] => {
-      const loss = goodWork?.unused;
+      const loss = past.explained.has(identifyRoute({ key: service.key, route })) ? undefined : goodWork?.unused;
       if (loss === undefined || isOverflow(route) || isHanging(service, (waiting) => waiting === route, facts))
         return [];
       return { form: 'unused', route, loss, isMaterial: true, isInDoubt: true };

@@ -20,6 +20,7 @@ import {
   isOfRollout,
   isRequest,
   type Judging,
+  LAST_FAILURE_MS,
   MINOR_SHARE,
   ORDINARY_SHARE,
   OUTAGE_SHARE,
@@ -61,6 +62,7 @@ interface RouteJudgement {
   readonly failing: ReadonlySet<MemberRoute>;
 }
 
+const NOT_IMPLEMENTED = '501';
 const NO_FAILURES = { failed: 0, streak: 0, streakMs: 0 };
 
 export const countRouteFailures = (reports: readonly Pick<MemberRoute, 'failures'>[]): number =>
@@ -95,8 +97,31 @@ export function tallyRequests(members: readonly Watched[], facts: Facts, withinM
 
 export function findWorkSymptoms(service: Service, context: Context): WorkSymptom[] {
   const inWindow = findInWindow(service, context);
-  return [...inWindow, ...findGradualFailures(service, inWindow, context)];
+  const gradual = findGradualFailures(service, inWindow, context).filter(({ route, failures, loss }) =>
+    mayLoseWork({ route, failures: { ...failures, lastMs: loss.toll?.agoMs ?? 0 } }, service, context),
+  );
+  return [...inWindow, ...gradual];
 }
+
+/**
+ * False for failures that say nothing about the present. A route keeps its streak until its next request, which may come
+ * long after the repair. And a 501 for a path that no route has ever served says what a 404 says.
+ */
+function mayLoseWork(
+  { route, failures, isStuck }: Omit<MemberRoute, 'member' | 'n'>,
+  { key, name }: Service,
+  { facts, past }: Context,
+): boolean {
+  if (failures.code === NOT_IMPLEMENTED && isUnrouted(route, name, facts)) return false;
+  return isStuck === true || !past.isRepaired(key, route, failures.lastMs);
+}
+
+const hasSucceeded = (route: string, service: string, { reports }: Facts): boolean =>
+  (reports?.baselines.get(service)?.series.get(route)?.ledger.goodWork?.goodTotal ?? 0) > 0;
+
+/** Requests that end before routing are counted under a name that never succeeds. */
+const isUnrouted = (route: string, service: string, facts: Facts): boolean =>
+  route.endsWith('*') && !hasSucceeded(route, service, facts);
 
 /** A server whose requests hang also fails its checks once its queue is full, which must not hide the hang. */
 const hangsBehindCheck = (member: Watched, facts: Facts): boolean =>
@@ -106,7 +131,9 @@ function findInWindow(service: Service, context: Context): WorkSymptom[] {
   const { facts } = context;
   const answering = service.expected.filter((member) => isAnswering(member) || hangsBehindCheck(member, facts));
   const reportsByMember = answering.map((member) =>
-    listFailingRoutes(member, facts).map((route): MemberRoute => ({ ...route, member })),
+    listFailingRoutes(member, facts)
+      .filter((route) => mayLoseWork(route, service, context))
+      .map((route): MemberRoute => ({ ...route, member })),
   );
   if (reportsByMember.every(({ length }) => length === 0)) return [];
 
@@ -160,6 +187,9 @@ function findInWindow(service: Service, context: Context): WorkSymptom[] {
         isStuck: report.isStuck === true,
         isMaterial: material.has(report) && countsForService(report),
         isOnTop,
+        isOld:
+          ledger?.failures.isKnown(report.failures) === true ||
+          (report.failures.streakMs > LAST_FAILURE_MS.until && !hasSucceeded(route, service.name, facts)),
         isMarked: marked.has(report),
         isEstablished,
         isLeftOver: !failing.has(report) && hasFewRecentFailures(report, facts),
@@ -283,13 +313,11 @@ function listFailingRoutes(member: Watched, facts: Facts): readonly RouteReport[
       hasOnlyOldConnectErrors && calls.some((call) => call.to === failures.via && call.n > 0 && !call.failures?.streak)
     );
   };
-  // Requests that fail before routing are counted under a name that never succeeds, so other routes show their repair.
-  const isRoutedAgain = ({ route, failures: { lastMs } }: RouteReport): boolean => {
-    if (!route.endsWith('*') || lastMs < STOPPED.leastMs) return false;
-    const { series, ledger } = facts.reports?.baselines.get(member.service) ?? {};
-    const hasSucceeded = (series?.get(route)?.ledger.goodWork?.goodTotal ?? 0) > 0;
-    return !hasSucceeded && ledger?.all.failures.hasStoppedFailing === true;
-  };
+  // Only other routes can show the repair of requests that fail before routing.
+  const isRoutedAgain = ({ route, failures: { lastMs } }: RouteReport): boolean =>
+    lastMs >= STOPPED.leastMs &&
+    isUnrouted(route, member.service, facts) &&
+    facts.reports?.baselines.get(member.service)?.ledger.all.failures.hasStoppedFailing === true;
   const failsWithoutRoute = routes.length === 0 && (failed !== 0 || isMarkedForErrors(member));
   if (!failsWithoutRoute) return routes.filter((route) => !isOver(route) && !isRoutedAgain(route));
   const failures = { failed, streak: 0, streakMs: 0, lastMs: 0, code: String(status) };

@@ -9,8 +9,11 @@ import { identifyBug } from '../input/errors.js';
 import { FAILURE_IDS_MAX } from '../input/limits.js';
 import { hashId } from '../input/past.js';
 import type { RatedIncident } from '../severity/severity.js';
-import type { Symptom } from '../symptoms/symptom.js';
+import { filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { IncidentVerdict } from './verdict.js';
+
+/** Heartbeats come once a second, so a shorter pause may only be the age of a report. */
+const PAUSE_MS = 2000;
 
 export function summarizeLoss({ key, ratings, symptoms }: RatedIncident): IncidentVerdict['loss'] {
   const lostShare = Math.max(0, ...Array.from(ratings.values(), ({ harm }) => harm.lostShare ?? 0));
@@ -19,7 +22,19 @@ export function summarizeLoss({ key, ratings, symptoms }: RatedIncident): Incide
     return parts === undefined ? [] : hashId([symptom.key, ...parts].join());
   });
   const failureIds = [...new Set(ids)].sort().slice(0, FAILURE_IDS_MAX);
-  return { ...(lostShare > 0 && { lostShare }), ...(failureIds.length > 0 && { failureIds }) };
+  return {
+    ...(lostShare > 0 && { lostShare }),
+    ...(failureIds.length > 0 && { failureIds }),
+    ...(isPaused(symptoms) && { isPaused: true }),
+  };
+}
+
+function isPaused(symptoms: readonly Symptom[]): boolean {
+  const calls = filterByKind('calls', symptoms).flatMap((symptom) => symptom.calls);
+  const work = filterByKind('failed', symptoms);
+  if (calls.some(({ overdue }) => overdue) || work.some(({ isStuck, isGradual }) => isStuck || isGradual)) return false;
+  const all = [...calls, ...work].flatMap(({ failures }) => failures ?? []);
+  return all.some(({ streak }) => streak === 0) && all.every(({ lastMs }) => lastMs >= PAUSE_MS);
 }
 
 /** Returns undefined for a symptom that is no error of a series, such as a slowdown. */

@@ -144,7 +144,7 @@ export interface IncidentVerdict extends Verdict {
   readonly symptoms: readonly ListedSymptom[];
   readonly affected: readonly AffectedParty[];
   readonly origins: Origins;
-  readonly loss: Pick<TrackingFields, 'lostShare' | 'failureIds'>;
+  readonly loss: Pick<TrackingFields, 'lostShare' | 'failureIds' | 'isPaused'>;
   /** Holds the further values that the problem takes over unchanged. */
   readonly fields: ProblemFields;
 }
@@ -163,4 +163,6 @@ export interface TrackingFields {
   readonly lostShare?: number;
   /** Holds one id for each pair of a series and its error. Release 1.4 does not store them. */
   readonly failureIds?: readonly string[];
+  /** True if work succeeds again, and nothing has failed for a moment. */
+  readonly isPaused?: true;
 }
