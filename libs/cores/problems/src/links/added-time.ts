@@ -92,6 +92,15 @@ const computeDelayGrowth = (wait: Wait): number =>
 /** Returns the share of the time in which the main thread was running or waiting for a CPU. */
 export const computeThreadShare = (totals: Totals): number => divideOrZero(computeThreadMs(totals), totals.spanMs);
 
+/** Returns the factor by which the same computing takes longer, because the thread waits for a CPU. */
+const computeStarvationGrowth = (load: Comparison): number =>
+  computeGrowth(load, (totals) => divideOrZero(computeThreadMs(totals), totals.cpuMs));
+
+/** True if the process waits for a CPU although it uses no more than usual, which more costly requests would. */
+const isDeniedCpu = (load: Comparison): boolean =>
+  computeStarvationGrowth(load) >= GROWN_TIMES &&
+  computeGrowth(load, ({ cpuMs, spanMs }) => divideOrZero(cpuMs, spanMs)) < GROWN_TIMES;
+
 /**
  * Sums up the figures, as amounts per millisecond. The usual figures are scaled to the current rate of requests,
  * messages and jobs, so that they can be compared with the current figures.
@@ -128,17 +137,20 @@ export function analyzeAddedTime(
   // More requests to one costly route hardly change the total number.
   const usualSlowConcurrency = sumBy(slow, ({ usual }) => computeConcurrency(usual));
   const usualConcurrency = Math.max(computeConcurrency(load.usual), usualSlowConcurrency);
-  const trafficGrowth = Math.max(computeGrowth(rate, Number), divideOrZero(slowWork.usual.ms, usualConcurrency));
+  const costGrowth = isDeniedCpu(load) ? 1 : divideOrZero(slowWork.usual.ms, usualConcurrency);
+  const trafficGrowth = Math.max(computeGrowth(rate, Number), costGrowth);
 
   const isLoopBusy = slowWork.now.busyMs - slowWork.usual.busyMs >= BUSY_SHARE * addedMs;
   // Waiting for a CPU is checked separately, because the event loop counts as idle during that wait.
-  const waitsForCpu = allWork.now.runQueueMs - allWork.usual.runQueueMs >= BUSY_SHARE * Math.min(1, addedMs);
+  // If others use up the machine, a smaller part of the added time is enough, because servers on it are delayed too.
+  const leastWaitMs = Math.min(BUSY_SHARE, (isDeniedCpu(load) ? CLEAR_SHARE : BUSY_SHARE) * addedMs);
+  const waitsForCpu = allWork.now.runQueueMs - allWork.usual.runQueueMs >= leastWaitMs;
   const inEventLoop = isLoopBusy || waitsForCpu ? analyzeEventLoop(load, trafficGrowth, addedMs) : undefined;
-  if (inEventLoop !== undefined && isLoopBusy) return inEventLoop;
+  // A process that gets no CPU reads each answer late, so its calls look slow too.
+  if (inEventLoop !== undefined && (isLoopBusy || inEventLoop.fault === 'starved')) return inEventLoop;
   // If the agent cannot tell which work makes which calls, the calls of the whole process are used instead.
   const hasCallsByWork = slow.every(({ now, usual }) => now.uses && usual.uses);
   const waits = listWaits(hasCallsByWork ? slowWork : allWork, findTarget);
-  if (inEventLoop?.fault === 'starved' && computeThreadShare(load.now) > 1 / 2) return inEventLoop;
 
   const [wait] = waits;
   // The added time is summed over all targets that take a clear share of it, because one slow database may delay a
@@ -174,7 +186,7 @@ function analyzeEventLoop(load: Comparison, trafficGrowth: number, addedMs: numb
   const ownFault = divideOrZero(now.gcMs, computeThreadMs(now)) > 1 / 2 ? 'gc' : 'cpu';
   const fault = findMostGrown([
     [ownFault, computeGrowth(load, ({ cpuMs, n }) => divideOrZero(cpuMs, n))],
-    ['starved', computeGrowth(load, (totals) => divideOrZero(computeThreadMs(totals), totals.cpuMs))],
+    ['starved', computeStarvationGrowth(load)],
     ['traffic', trafficGrowth],
   ]);
   // If the event loop is usually busy too and nothing has clearly grown, the busy loop does not explain the slowdown.
