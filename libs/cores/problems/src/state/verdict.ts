@@ -92,7 +92,8 @@ export function buildVerdict(problem: TrackedProblem, affected: Verdict['affecte
     suspect: cause,
     fault: isFault(faultKind) ? faultKind : undefined,
     repairs: listRepairs(problem),
-    hasUnexplainedOther: otherFaults.some((fault) => fault !== 'recovering' && findRepair(fault) === undefined),
+    // Work that times out is slow too, so a slowdown without a reason is no second fault beside it.
+    hasUnexplainedOther: faultKind !== 'timeout' && otherFaults.some((fault) => fault !== 'recovering' && findRepair(fault) === undefined),
     culprit: readCulprit(problem),
     isReleaseWorse: problem.isReleaseWorse === true,
     symptoms: symptoms.map((symptom) => ({
