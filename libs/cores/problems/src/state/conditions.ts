@@ -7,7 +7,7 @@
  * causes no more messages.
  */
 import type { Problem, ProblemSymptom } from '@muster/contracts';
-import { CALM_TIMES_MAX, FLAPS_FROM_RETURNS, RISING_MS, UNFOLDING_MS } from '@muster/reports';
+import { CALM_TIMES_MAX, FLAPS_FROM_RETURNS, RISING_MS, UNFOLDING_MS, WINDOW_MS } from '@muster/reports';
 import { isPage } from '../severity/severity.js';
 import { type Repair, findRepair } from '../input/fault.js';
 import type { Culprit, TrackingFields } from '../verdict/verdict.js';
@@ -60,6 +60,8 @@ export interface TrackedProblem extends Problem, TrackingFields {
   readonly recentShares?: readonly ShareSample[];
   /** Says whether the loss has lately grown. The leader keeps this value only in memory. */
   readonly lossTrend?: LossTrend;
+  /** The onset of the leading cause. The leader keeps this value only in memory. */
+  readonly causeSinceUnixMs?: number;
   /** `lostWork` and `lastedMs` hold only while the problem has this closing time, because it may have resumed since. */
   readonly totalsAtUnixMs?: number | undefined;
 }
@@ -109,6 +111,7 @@ export const removeTrackingFields = ({
   failureIds: _failureIds,
   isPaused: _isPaused,
   lossTrend: _lossTrend,
+  causeSinceUnixMs: _causeSinceUnixMs,
   totalsAtUnixMs = -1,
   lostWork,
   lastedMs,
@@ -131,14 +134,13 @@ export function chooseSymptomConditionId(symptom: ProblemSymptom, conditions: re
 }
 
 /** Returns when the leading trouble began. That is the problem's start, unless it has joined an older problem. */
-export function findLeadingStart({
-  symptoms: [leading] = [],
-  conditions = [],
-  openedAtUnixMs,
-}: TrackedProblem): number {
+export function findLeadingStart(problem: TrackedProblem): number {
+  const { symptoms: [leading] = [], conditions = [], openedAtUnixMs, causeSinceUnixMs = 0 } = problem;
   const leadingId = leading && chooseSymptomConditionId(leading, conditions);
   const { sinceUnixMs = 0 } = conditions.find(({ id }) => id === leadingId) ?? {};
-  return sinceUnixMs - openedAtUnixMs >= UNFOLDING_MS ? sinceUnixMs : openedAtUnixMs;
+  if (sinceUnixMs - openedAtUnixMs < UNFOLDING_MS) return openedAtUnixMs;
+  // The failing routes of a service are one cause, whose onset may be that of the older trouble.
+  return causeSinceUnixMs - openedAtUnixMs >= WINDOW_MS ? Math.min(causeSinceUnixMs, sinceUnixMs) : sinceUnixMs;
 }
 
 /** Lists the repairs that the problem's faults call for. The repair for the leading fault comes first. */

@@ -91,6 +91,22 @@ export function isUnrelatedFinding(
   return [ended, ...recentlyClosed].every((earlier) => isOtherTrouble(earlier, finding));
 }
 
+/**
+ * True if the cause of an open problem is gone, and the finding is unrelated trouble that began later. The problem has
+ * then stayed open only for failures without a cause, which are those of the new trouble.
+ */
+export function isSuperseded(
+  { stored, previous }: { readonly stored: TrackedProblem; readonly previous: TrackedProblem | undefined },
+  finding: Finding,
+  state: ProblemState,
+  context: UpkeepContext,
+): boolean {
+  const isCauseGone = previous !== undefined && findRepair(previous.faultKind) === undefined && !isSlowdown(previous);
+  const hasBegunLater = finding.openedAtUnixMs - stored.openedAtUnixMs >= WINDOW_MS;
+  const isOther = isOtherFault(stored, finding) && haveDisjointSymptoms(stored, finding);
+  return isCauseGone && hasBegunLater && isOther && isUnrelatedFinding(stored, finding, state, context);
+}
+
 /** True if the finding needs a repair that the earlier problem never needed, or shows only errors that are new. */
 function isOtherTrouble(earlier: TrackedProblem, finding: Finding): boolean {
   const repair = findRepair(finding.faultKind);

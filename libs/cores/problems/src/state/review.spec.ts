@@ -66,3 +66,29 @@ describe('a problem whose service is hit by a fault of its database', () => {
     expect(listEdits(problem)).toMatchObject([{ kind: 'put', problem: { partOf: database.key } }]);
   });
 });
+
+describe('a bug that begins while the problem of an outage is open', () => {
+  const withFault = (faultKind: 'unreachable' | 'bug', sinceUnixMs: number): Problem => ({
+    ...findingOf(faultKind, sinceUnixMs),
+    faultKind,
+    symptoms: [{ id: faultKind, title: faultKind }],
+  });
+  const outage = withFault('unreachable', 1000);
+
+  function listEdits(previous: Problem): readonly unknown[] {
+    const findings = { found: [withFault('bug', 30_000)], unknown: new Set<string>(), covering: new Map() };
+    const context = { nowUnixMs: 90_000, closeAfterMs: 30_000, receivers: [] };
+    return review({ ...EMPTY_PROBLEM_STATE, open: [outage] }, findings, [previous], context).edits;
+  }
+
+  test('is a problem with its own start if the outage is over', () => {
+    expect(listEdits({ ...outage, faultKind: 'recovering' })).toMatchObject([
+      { kind: 'close', problem: { openedAtUnixMs: 1000, closedAtUnixMs: 29_999 } },
+      { kind: 'put', problem: { openedAtUnixMs: 30_000, faultKind: 'bug' } },
+    ]);
+  });
+
+  test('continues that problem if the outage has lasted until now', () => {
+    expect(listEdits(outage)).toMatchObject([{ kind: 'put', problem: { openedAtUnixMs: 1000 } }]);
+  });
+});

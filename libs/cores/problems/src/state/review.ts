@@ -13,6 +13,7 @@ import { trackConditions, type TrackedProblem, removeTrackingFields } from './co
 import { recordFinding } from './history.js';
 import {
   endProblem,
+  isSuperseded,
   isUnrelatedFinding,
   mergeProblem,
   openProblem,
@@ -80,8 +81,13 @@ export function review(
   const present: TrackedProblem[] = [];
   for (const stored of state.open) {
     const finding = unmatched.get(stored.key);
-    unmatched.delete(stored.key);
     const previous = lastPresent.find((problem) => isSameProblem(problem, stored));
+    if (finding !== undefined && isSuperseded({ stored, previous }, finding, state, context)) {
+      const closedAtUnixMs = Math.min(finding.openedAtUnixMs, context.nowUnixMs) - 1;
+      edits.push({ kind: 'close', problem: { ...stored, closedAtUnixMs } });
+      continue;
+    }
+    unmatched.delete(stored.key);
     const result =
       finding === undefined
         ? reviewWithoutFinding(stored, previous, findings, state, context)
@@ -146,13 +152,14 @@ function reviewWithoutFinding(
 /**
  * Builds the problem as it is now. It is the latest finding, plus the opening time and history of the stored problem.
  */
-function buildCurrentForm(stored: Problem, finding: Finding): Problem {
+function buildCurrentForm(stored: Problem, finding: Finding): TrackedProblem {
   const { kind, title, openedAtUnixMs, timeline, returns, symptoms = [] } = stored;
   const isRecovering = finding.kind === 'back' && kind !== 'back';
   return {
     ...finding,
     ...(finding.symptoms && { symptoms: finding.symptoms.map((symptom) => addRoutes(symptom, symptoms)) }),
     openedAtUnixMs,
+    causeSinceUnixMs: finding.openedAtUnixMs,
     ...(timeline && { timeline }),
     ...(returns && { returns }),
     ...(isRecovering && { earlier: title }),

@@ -10,7 +10,7 @@ import { rememberClosingWarnings } from '../silences/recurring.js';
 import { updateSilences, keepLastNotes } from '../silences/upkeep.js';
 import type { TrackedProblem } from '../state/conditions.js';
 import { buildHistoryEdits } from '../state/past-problems.js';
-import { edited, type ProblemEdit, type ProblemState } from '../state/problem-state.js';
+import { edited, isSameProblem, type ProblemEdit, type ProblemState } from '../state/problem-state.js';
 import { redacted } from '../state/quoted-texts.js';
 import { mapEnds } from '../state/resolution.js';
 import { type Findings, review, type ReviewContext, withPresent } from '../state/review.js';
@@ -120,8 +120,9 @@ function evaluate(state: StepState, tick: Tick): readonly ProblemEdit[] {
   const after = edited(stored, edits);
   state.totals = new Map(
     after.open.map(({ key, openedAtUnixMs }) => {
-      const isInherited = openedAtUnixMs < facts.sinceUnixMs || open.some((problem) => problem.key === key);
-      const totals = state.totals.get(key) ?? new Totals(openedAtUnixMs, isInherited);
+      const wasOpen = open.some((problem) => isSameProblem(problem, { key, openedAtUnixMs }));
+      const isInherited = openedAtUnixMs < facts.sinceUnixMs || wasOpen;
+      const totals = (wasOpen ? state.totals.get(key) : undefined) ?? new Totals(openedAtUnixMs, isInherited);
       totals.follow(key, stages.incidents, context);
       return [key, totals];
     }),
