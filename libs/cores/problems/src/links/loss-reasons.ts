@@ -93,11 +93,17 @@ function findTroubleAtTarget(work: WorkSymptom, graph: Graph, context: Context):
   });
 }
 
-const findRejectingCallees = (loss: LossSymptom, graph: Graph, { topology }: Context): Symptom[] =>
-  filterByKind('rejected', graph.symptoms).filter(
-    (other) =>
-      other.key !== loss.key && beganTogether(loss, other) && topology.listUsualCallers(other.service).has(loss.key),
+function findRejectingCallees(loss: LossSymptom, graph: Graph, { topology }: Context): Symptom[] {
+  // Usual calls are known by their addresses, so only the present calls show whose handlers get a service's messages.
+  const isCalled = ({ key, service }: LossSymptom): boolean =>
+    topology.listUsualCallers(service).has(loss.key) ||
+    topology.targets.some(
+      (target) => target.key === key && target.calls.some(({ from }) => from.service === loss.service.name),
+    );
+  return filterByKind('rejected', graph.symptoms).filter(
+    (other) => other.key !== loss.key && beganTogether(loss, other) && isCalled(other),
   );
+}
 
 /** Returns the failing calls that requests are making now. Calls that have stopped keep their streak, but explain nothing. */
 function findNeededCalls(loss: LossSymptom, graph: Graph, { past }: Context): CallsSymptom[] {

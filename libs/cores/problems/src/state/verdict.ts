@@ -93,7 +93,8 @@ export function buildVerdict(problem: TrackedProblem, affected: Verdict['affecte
     fault: isFault(faultKind) ? faultKind : undefined,
     repairs: listRepairs(problem),
     // Work that times out is slow too, so a slowdown without a reason is no second fault beside it.
-    hasUnexplainedOther: faultKind !== 'timeout' && otherFaults.some((fault) => fault !== 'recovering' && findRepair(fault) === undefined),
+    hasUnexplainedOther:
+      faultKind !== 'timeout' && otherFaults.some((fault) => fault !== 'recovering' && findRepair(fault) === undefined),
     culprit: readCulprit(problem),
     isReleaseWorse: problem.isReleaseWorse === true,
     symptoms: symptoms.map((symptom) => ({

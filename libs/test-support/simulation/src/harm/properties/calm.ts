@@ -23,7 +23,11 @@ export const checkCalm: Property = (seed, random) => {
     ...operation,
     perSecond: Math.max(at === 0 ? 0.1 : 0, Number((scale * operation.perSecond).toPrecision(2))),
   }));
-  const system = { ...drawn, operations, transport: pick(random.fork('transport'), ['tcp', 'kafka', 'redis'] as const) };
+  const system = {
+    ...drawn,
+    operations,
+    transport: pick(random.fork('transport'), ['tcp', 'kafka', 'redis'] as const),
+  };
   const loss = narrowToOneCause(drawLoss(random, system, FORMS, 0.25), system);
   const play = new Play(system);
   if (random.chance(0.6)) play.changeTraffic(drawStrays(random)).runUntil(pick(random, [400, 600]));
