@@ -97,8 +97,13 @@ export function tallyRequests(members: readonly Watched[], facts: Facts, withinM
 
 export function findWorkSymptoms(service: Service, context: Context): WorkSymptom[] {
   const inWindow = findInWindow(service, context);
+  // A small share of own errors may go on through an outage, so only its account can say that it has ended.
   const gradual = findGradualFailures(service, inWindow, context).filter(({ route, failures, loss }) =>
-    mayLoseWork({ route, failures: { ...failures, lastMs: loss.toll?.agoMs ?? 0 } }, service, context),
+    mayLoseWork(
+      { route, failures: { ...failures, lastMs: failures.via ? (loss.toll?.agoMs ?? 0) : -Infinity } },
+      service,
+      context,
+    ),
   );
   return [...inWindow, ...gradual];
 }
