@@ -201,6 +201,7 @@ export class Reports {
         return series?.isAtStart ? series.start : receivedByNode.get(node.nodeId)?.start;
       },
       untaken: this.queues.untaken,
+      unanswered: this.queues.unanswered,
       coverage: this.coverage,
       baselines: this.baselines.services,
       nowMs,

@@ -143,6 +143,8 @@ export interface ReportsView {
   readonly crashes: readonly Crashes[];
   /** Lists the queues and patterns whose jobs are not taken. */
   readonly untaken: readonly Untaken[];
+  /** Holds the URLs of the patterns on which a tenth of the replies has been missing since an onset. */
+  readonly unanswered: ReadonlySet<string>;
   /** Says which partitions no member holds. Only the leader knows that. */
   readonly coverage: CoverageView;
   /** Maps each service to its baselines. All times in the baselines use the same monotonic clock as `nowMs`. */

@@ -70,7 +70,10 @@ function assessMissingReplies({ key, count: sentCount, missingReplies }: CallsSy
     const ofSeries = computeTallyShare(missing);
     // In a single window, chance can turn a third of a few messages into most of them.
     const isInDoubt = !isMostBeyondChance(missing) && missing.mostlyForMs < WINDOW_MS;
-    const pages = isOutageOfService || isOutage({ count: missing.failed, isFailure: true, ofSeries, isInDoubt });
+    const pages =
+      isOutageOfService ||
+      missing.isWidespread ||
+      isOutage({ count: missing.failed, isFailure: true, ofSeries, isInDoubt });
     return { kind: pages ? 'replies-missing' : 'some-fail', key, lostShare: missing.failed < HANDFUL ? 0 : ofSeries };
   });
 }

@@ -59,7 +59,11 @@ const countSent = ({ n, overdue = 0, failures }: Figures): number => overdue + M
  * Finds the messages that get no reply. `calls` holds all reports of one service on the target. Each pattern or queue
  * is judged separately and by the rules for a route, so that the replies on a busy one cannot hide the loss of another.
  */
-export function findMissingReplies(calls: readonly Calls[], target: Target, { past }: Context): MissingReplies[] {
+export function findMissingReplies(
+  calls: readonly Calls[],
+  target: Target,
+  { facts, past }: Context,
+): MissingReplies[] {
   const messages = calls.filter(({ to, isBackground }) => isDestination(to) && !isBackground);
   return [...Map.groupBy(messages, ({ to }) => to)].flatMap(([destination, reports]): MissingReplies | [] => {
     const figures = reports.map(keepUnanswered);
@@ -69,11 +73,13 @@ export function findMissingReplies(calls: readonly Calls[], target: Target, { pa
     const isEnough = (isOpen: boolean): boolean => selectOutageReports(figures, { isOpen }).length > 0;
     const isLasting =
       isEnough(true) && hasLastedInWindows({ failed, count }, `unanswered/${sender}/${destination}`, past);
+    const isWidespread = facts.reports?.unanswered.has(destination) === true && isEnough(true);
     return {
       count,
       failed,
       calls: reports.filter((report) => countUnanswered(keepUnanswered(report)) > 0),
-      isFailing: isLasting || isEnough(past.open.has(target.key)),
+      isWidespread,
+      isFailing: isWidespread || isLasting || isEnough(past.open.has(target.key)),
       mostlyForMs: failed > count / 2 ? past.measureLastingMs(`mostly-unanswered/${sender}/${destination}`) : 0,
     };
   });

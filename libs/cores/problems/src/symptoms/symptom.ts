@@ -85,6 +85,8 @@ export interface MissingReplies extends Tally {
   readonly calls: readonly Calls[];
   /** True if enough replies are missing to open a problem, or to keep the open problem open. */
   readonly isFailing: boolean;
+  /** True if a tenth of them has been missing since an onset, and the last seconds still show that. */
+  readonly isWidespread: boolean;
   /** More than half of the replies have been missing for this long. */
   readonly mostlyForMs: number;
 }

@@ -5,6 +5,7 @@ import { HALF_LIFE_MS } from '../../policy/index.js';
 import { findQueueName, isOverflow } from '../routes.js';
 import { WINDOW_MS } from '../window.js';
 import { QueueAccount, type Untaken, type Worker } from './queue-account.js';
+import { ReplyAccount } from './reply-account.js';
 
 interface Subscriber extends Worker {
   readonly queues: ReadonlyMap<string, QueueAccount>;
@@ -28,10 +29,12 @@ export const listDestinations = (subscriptions: string): string[] =>
 
 export class Queues {
   untaken: readonly Untaken[] = [];
+  /** Holds the URLs of the patterns on which a tenth of the replies has been missing since an onset. */
+  unanswered: ReadonlySet<string> = new Set();
   private readonly accounts = new Map<string, QueueAccount>();
   private readonly subscribers = new Map<string, Subscriber>();
-  /** Holds the queues to which jobs have been sent, so that a review can skip all others. */
-  private readonly fed = new Set<QueueAccount>();
+  /** Holds the queues to which jobs have been sent, each with the account of its replies. */
+  private readonly fed = new Map<QueueAccount, ReplyAccount>();
   private reviewedAtMs = -Infinity;
   private sweptAtMs = -Infinity;
 
@@ -40,11 +43,15 @@ export class Queues {
     const subscriber = this.findOrAddSubscriber(beat, nowMs);
     if (subscriber !== undefined) takeFromSubscriber(subscriber, beat, nowMs);
     // A blocked process repeats old figures.
-    for (const { to, n } of (mainLagMs === 0 && results?.calls) || []) {
+    for (const call of (mainLagMs === 0 && results?.calls) || []) {
+      const { to, n } = call;
       const queue = n > 0 && to.startsWith(PREFIX) ? this.findOrAddAccount(to, nowMs) : undefined;
       if (queue === undefined) continue;
-      queue.noteSent(n * Math.min(1, intervalMs / COUNTED_MS), service, nowMs);
-      this.fed.add(queue);
+      const newShare = Math.min(1, intervalMs / COUNTED_MS);
+      const replies = this.fed.get(queue) ?? new ReplyAccount(nowMs);
+      queue.noteSent(n * newShare, service, nowMs);
+      replies.note(call, newShare);
+      this.fed.set(queue, replies);
     }
     if (nowMs - this.reviewedAtMs >= REVIEW_EVERY_MS) this.review(nowMs);
   }
@@ -55,7 +62,9 @@ export class Queues {
 
   private review(nowMs: number): void {
     this.reviewedAtMs = nowMs;
-    this.untaken = [...this.fed].flatMap((queue) => queue.review(nowMs) ?? []);
+    this.untaken = [...this.fed.keys()].flatMap((queue) => queue.review(nowMs) ?? []);
+    for (const replies of this.fed.values()) replies.review(nowMs);
+    this.unanswered = new Set([...this.fed].flatMap(([{ url }, replies]) => (replies.isWidespread ? url : [])));
     if (nowMs - this.sweptAtMs < HALF_LIFE_MS.load) return;
     const isOld = (atMs: number): boolean => nowMs - atMs > HALF_LIFE_MS.durations;
     for (const [nodeId, { freshUntilMs }] of this.subscribers) if (isOld(freshUntilMs)) this.subscribers.delete(nodeId);

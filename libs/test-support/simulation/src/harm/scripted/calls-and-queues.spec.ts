@@ -118,3 +118,10 @@ describe('orders come in bursts of four, a minute apart', () => {
 test.each(TWINS.map((_, seed) => seed))('the harmless twin of seed %i sends no alarm', (seed) => {
   expect(simulateHarm({ seed, property: 'patience' }).violations).toEqual([]);
 });
+
+test('a sixth of the replies that go missing behind a success page, as they would as failures', () => {
+  expect(simulateHarm({ seed: 920_021, property: 'disguise' })).toMatchObject({
+    violations: [],
+    counts: { disguise: 1 },
+  });
+});
