@@ -4,7 +4,7 @@
  */
 import { type Figures, countFailuresOrStreak, sumBy, WINDOW_MS } from './window.js';
 import { computeMisfit, computeTallyShare, fallsShort, isFarBelow } from '../learning/chance.js';
-import { FAILURES_MIN, HANDFUL, LAST_FAILURE_MS, PERIOD, RETRIES } from '../policy/index.js';
+import { FAILURES_MIN, HANDFUL, LAST_FAILURE_MS, PERIOD, RETRIES, WIDESPREAD } from '../policy/index.js';
 import { isInTotals, isJob, isRequest, isTarget } from './routes.js';
 import { FailedWork, type FailureRules, type Period, type StoredFailures } from './failed-work.js';
 import { CallOutcomes } from './flows/call-outcomes.js';
@@ -94,7 +94,7 @@ export class Ledger implements FailureRules {
 
   weigh(held: Period, failures: FailedWork): Evidence | undefined {
     const isNew = this.isOfRequests && failures.hasNewError && failures.isFailingWithin(LAST_FAILURE_MS.from);
-    return isNew && this.hasReplacedGoodWork(held) ? 'replaced' : undefined;
+    return isNew && this.weighReplacement(held) > 0 ? 'replaced' : undefined;
   }
 
   /**
@@ -105,9 +105,10 @@ export class Ledger implements FailureRules {
   mayBeRetries(work: Period): boolean {
     const { name } = this;
     if (this.goodWork === undefined) return isJob(name);
-    const [hasLasted, isReplaced] = [work.ms >= RETRIES.lastingMs, this.hasReplacedGoodWork(work)];
-    if (this.isOfRequests) return !hasLasted && !isReplaced;
-    return !hasLasted || (!isInTotals(name) && !isReplaced);
+    const [hasLasted, evidence] = [work.ms >= RETRIES.lastingMs, this.weighReplacement(work)];
+    if (!this.isOfRequests) return !hasLasted || (!isInTotals(name) && evidence <= 0);
+    const { evidence: needed, msMax } = WIDESPREAD.retries;
+    return work.ms < msMax && evidence < (hasLasted ? -needed : needed);
   }
 
   /**
@@ -193,11 +194,11 @@ export class Ledger implements FailureRules {
     return [failures.clients, goodWork.clients];
   }
 
-  /** True if the usual rate fits all work better than it fits the successes alone. */
-  private hasReplacedGoodWork({ count, failed, ms }: Period): boolean {
+  /** Returns a log-likelihood ratio, which is positive if the usual rate fits all work better than the successes alone. */
+  private weighReplacement({ count, failed, ms }: Period): number {
     const usualGood = this.goodWork?.expectGood(ms) ?? 0;
     const all = count * (1 - this.failures.usualShare);
-    return usualGood > 0 && computeMisfit(count - failed, usualGood) > computeMisfit(all, usualGood);
+    return usualGood === 0 ? 0 : computeMisfit(count - failed, usualGood) - computeMisfit(all, usualGood);
   }
 
   /** Failures that have lasted have lowered the expected number of successes, so those would wrongly look usual. */

@@ -179,8 +179,8 @@ export class RejectedWork extends Account<Answers> {
    */
   private refusesNearlyAll(work: Answers): boolean {
     const { usual } = this;
-    if (!this.isWidespread || this.rules.isWholeService) return false;
-    const hurt = this.describe(work).clients?.hurt ?? Infinity;
+    const hurt = this.isWidespread && !this.rules.isWholeService ? this.describe(work).clients?.hurt : undefined;
+    if (hurt === undefined) return false;
     const expected = usual.expectGood(work.ms);
     const isUsualDemand = Math.min(this.tally(work).failed, hurt * usual.visits.size) <= RISE.times * expected;
     const isGone = this.measureShare(work) >= OUTAGE_SHARE && isFarBelow(usual.countGood(work), expected);

@@ -50,8 +50,10 @@ export const CLIENTS = { evidence: 8, usualMax: 200, more: 0.03, timesMax: 50, s
  *   Fifteen good pieces reach it against a third. Each failure among them adds one to it.
  * - `leastShare`: a share of few pieces varies, so it must exceed this one by the ratio `leastFrom`. Ten lost pieces do
  *   that among 72, and twenty among 200. A loss then stays widespread down to this share.
+ * - `retries`: where clients are not known, this ratio decides whether failures have replaced successes, or are retries
+ *   on top of them. After `msMax` the usual rate has followed the loss, and decides nothing.
  */
-export const WIDESPREAD = { historyFrom: 4, leastShare: 0.05, leastFrom: 4 };
+export const WIDESPREAD = { historyFrom: 4, leastShare: 0.05, leastFrom: 4, retries: { evidence: 2, msMax: 600_000 } };
 /**
  * These values say how the size of a visit is learned.
  * - `sizeMax`, `growthMax`: one period counts as visits of at most this size, and this many times the learned size. A
