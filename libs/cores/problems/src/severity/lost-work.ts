@@ -69,6 +69,11 @@ const HARMS: Readonly<Record<Form, Readonly<Record<Extent, HarmKind>>>> = {
 /** An outage pages, and the loss of a part is a warning. */
 export const isOutage = (lost: LostWork): boolean => ROWS.find(([applies]) => applies(lost))?.[1] === 'outage';
 
+function nameHarm(form: Form, lost: LostWork): HarmKind {
+  if (!isOutage(lost)) return HARMS[form].part;
+  return form === 'failed' && !isOutage({ ...lost, isWidespread: false }) ? 'part-fails' : HARMS[form].outage;
+}
+
 /** Rates what one series loses in one form. `symptoms` holds the parts of that loss on all members. */
 export function rateLoss(symptoms: readonly LossSymptom[], wasOutage: boolean, facts: Facts): Harm {
   const first = symptoms[0] as LossSymptom;
@@ -95,10 +100,8 @@ export function rateLoss(symptoms: readonly LossSymptom[], wasOutage: boolean, f
     ofManyClients: first.loss.clients?.ofMany,
     isInDoubt: symptoms.every(({ isInDoubt }) => isInDoubt),
   };
-  const pages = isOutage({ ...lost, isWidespread: !isOnTop && first.loss.isWidespread });
-  const isPartOfSeries = pages && form === 'failed' && !isOutage(lost);
-  const kind = isPartOfSeries ? 'part-fails' : HARMS[form][pages ? 'outage' : 'part'];
+  const kind = nameHarm(form, { ...lost, isWidespread: !isOnTop && first.loss.isWidespread });
   // Unfinished requests belong to no route, and only the totals of the service say which share they are.
-  if (route === UNFINISHED_REQUESTS) return { key, kind: pages ? 'work-hangs' : kind };
+  if (route === UNFINISHED_REQUESTS) return { key, kind: kind === HARMS[form].part ? kind : 'work-hangs' };
   return { key, route, kind, lostShare: count < HANDFUL ? 0 : share };
 }
