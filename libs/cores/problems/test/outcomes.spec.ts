@@ -352,7 +352,7 @@ describe('the share of failures', () => {
     expect(sentOf(world)).toContain('opened warning service/shop');
   });
 
-  test('a share of failures is not sent again when the last seconds show the same error', () => {
+  test('a share of failures is sent again to page, but not when the last seconds show the same error', () => {
     const world = shop({ 'GET /a': failing(0, 10), 'GET /b': { 200: 50 } }, 600);
     world.change('shop', { 'GET /a': failing(0.12, 10) });
     world.run(600, 5);
@@ -360,7 +360,7 @@ describe('the share of failures', () => {
       'shop: GET /a is failing more often than usual',
       'shop: GET /a returns 500',
     ]);
-    expect(world.sent).toEqual(['opened service/shop']);
+    expect(sentOf(world)).toEqual(['opened warning service/shop', 'worsened critical service/shop']);
   });
 
   test('a share of failures that rises to 15% is sent beside a route whose failures are expected', () => {
