@@ -135,12 +135,13 @@ export function chooseSymptomConditionId(symptom: ProblemSymptom, conditions: re
 
 /** Returns when the leading trouble began. That is the problem's start, unless it has joined an older problem. */
 export function findLeadingStart(problem: TrackedProblem): number {
-  const { symptoms: [leading] = [], conditions = [], openedAtUnixMs, causeSinceUnixMs = 0 } = problem;
+  const { symptoms: [leading, other] = [], conditions = [], openedAtUnixMs, causeSinceUnixMs = 0 } = problem;
   const leadingId = leading && chooseSymptomConditionId(leading, conditions);
   const { sinceUnixMs = 0 } = conditions.find(({ id }) => id === leadingId) ?? {};
   if (sinceUnixMs - openedAtUnixMs < UNFOLDING_MS) return openedAtUnixMs;
-  // The failing routes of a service are one cause, whose onset may be that of the older trouble.
-  return causeSinceUnixMs - openedAtUnixMs >= WINDOW_MS ? Math.min(causeSinceUnixMs, sinceUnixMs) : sinceUnixMs;
+  // The failing routes of a service are one cause, whose onset may be that of an older symptom.
+  const isOnsetOfOther = other !== undefined && causeSinceUnixMs - openedAtUnixMs < WINDOW_MS;
+  return isOnsetOfOther ? sinceUnixMs : Math.max(openedAtUnixMs, Math.min(causeSinceUnixMs, sinceUnixMs));
 }
 
 /** Lists the repairs that the problem's faults call for. The repair for the leading fault comes first. */
