@@ -89,7 +89,7 @@ describe.each([true, false])('slowdowns, with calls traced to their work: %s', (
     ['orders is slow: its own code keeps the CPU busy', { ...queries(9), cpuMs: 500 }],
     ['orders is slow: garbage collection', { ...queries(), cpuMs: 50, gcMs: 450 }],
     ['orders is slow: starved of CPU', { ...queries(9), cpuMs: 4, runQueueMs: 500 }],
-    ['orders is slow: starved of CPU', { ...queries(70), runQueueMs: 150 }],
+    ['orders is slow: starved of CPU', { ...queries(30), runQueueMs: 200 }],
     [SLOW_DB, { ...queries(130), runQueueMs: 20 }],
     ['orders is slow: more traffic than usual', queries(20, 4, 120), 30],
     ['orders is slow', { ...queries(), idleMs: 500 }],

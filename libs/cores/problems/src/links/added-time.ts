@@ -142,8 +142,9 @@ export function analyzeAddedTime(
 
   const isLoopBusy = slowWork.now.busyMs - slowWork.usual.busyMs >= BUSY_SHARE * addedMs;
   // Waiting for a CPU is checked separately, because the event loop counts as idle during that wait.
-  // If others use up the machine, a smaller part of the added time is enough, because servers on it are delayed too.
-  const leastWaitMs = Math.min(BUSY_SHARE, (isDeniedCpu(load) ? CLEAR_SHARE : BUSY_SHARE) * addedMs);
+  // If others use up the machine, its servers are late too, so half of the added time is enough. With less, such a
+  // server may itself be what uses the CPU.
+  const leastWaitMs = Math.min(BUSY_SHARE, (isDeniedCpu(load) ? 1 / 2 : BUSY_SHARE) * addedMs);
   const waitsForCpu = allWork.now.runQueueMs - allWork.usual.runQueueMs >= leastWaitMs;
   const inEventLoop = isLoopBusy || waitsForCpu ? analyzeEventLoop(load, trafficGrowth, addedMs) : undefined;
   // A process that gets no CPU reads each answer late, so its calls look slow too.
