@@ -10,7 +10,6 @@ import {
   findProductName,
   sumBy,
   USELESS_MS,
-  WIDESPREAD,
 } from '@muster/reports';
 import { type Facts, getFreshReport, extractKeyName, type Watched } from '../input/facts.js';
 import { computeMeanDurationMs } from '../links/added-time.js';
@@ -54,12 +53,8 @@ export function assessHarm(key: string, symptoms: readonly Symptom[], context: C
     if (symptom.kind === 'unheld') return assessUnheldPartitions(symptom, context.facts, wasCritical);
     if (symptom.kind === 'kept-out') return assessKeptOut(symptom, context);
     if (symptom.kind === 'shed') return assessShed(symptom, context);
-    return symptom.kind === 'loss' || symptom.kind === 'slow'
-      ? []
-      : { key, kind: assessSymptom(symptom, context.facts) };
+    return symptom.kind === 'loss' ? [] : { key, kind: assessSymptom(symptom, context.facts) };
   });
-  const slow = filterByKind('slow', symptoms);
-  if (slow.length > 0) harms.push({ key, kind: assessSlowWork(slow, wasCritical, context.facts) });
   for (const ofSeries of Map.groupBy(losses, identifyLoss).values())
     harms.push(rateLoss(ofSeries, wasCritical, context.facts));
   // A mark outlasts its failures, and must not make a page of those that were none.
@@ -79,7 +74,7 @@ const identifyLoss = (symptom: LossSymptom): string =>
   [symptom.form, symptom.route, symptom.form === 'failed' && symptom.isGradual].join();
 
 function assessSymptom(
-  symptom: Exclude<Symptom, LossSymptom | SlowSymptom | UnheldSymptom | KeptOutSymptom | ShedSymptom>,
+  symptom: Exclude<Symptom, LossSymptom | UnheldSymptom | KeptOutSymptom | ShedSymptom>,
   facts: Facts,
 ): HarmKind {
   switch (symptom.kind) {
@@ -107,6 +102,8 @@ function assessSymptom(
       return assessCalls(symptom, facts);
     case 'client':
       return symptom.overdue >= HANDFUL ? 'work-hangs' : 'none';
+    case 'slow':
+      return assessSlowWork(symptom, facts);
     case 'run':
       return 'job-undone';
     case 'missed':
@@ -175,18 +172,12 @@ function isRedisUsedAsQueue({ from, to }: Calls, facts: Facts): boolean {
   return products.filter((product) => product === 'Redis' || isBroker(product)).length === 1;
 }
 
-/** Rates all slow work of one service together, because a slow server spreads its delay over many routes. */
-function assessSlowWork(symptoms: readonly SlowSymptom[], wasCritical: boolean, { reports }: Facts): HarmKind {
-  const useless = symptoms.flatMap(({ service, work }) => {
-    // Jobs, and routes that usually take very long, never get the harm `too-slow`, because their users expect to wait.
-    if (work === undefined || isBatch(work) || computeMeanDurationMs(work.usual) >= USELESS_MS) return [];
-    const count = countAbove(work.now, USELESS_MS);
-    const load = reports?.baselines.get(service.name)?.load.sumSince(work.sinceMs);
-    const shareOfService = load?.n ? count / work.now.spanMs / (load.n / load.spanMs) : 0;
-    return { count, shareOfService, isMostOfRoute: count >= HANDFUL && count > work.now.n / 2 };
-  });
-  const isPartOfService =
-    sumBy(useless, ({ count }) => count) >= HANDFUL &&
-    sumBy(useless, ({ shareOfService }) => shareOfService) >= (wasCritical ? WIDESPREAD.leastShare : ORDINARY_SHARE);
-  return isPartOfService || useless.some(({ isMostOfRoute }) => isMostOfRoute) ? 'too-slow' : 'slow';
+function assessSlowWork({ service, work }: SlowSymptom, { reports }: Facts): HarmKind {
+  // Jobs, and routes that usually take very long, never get the harm `too-slow`, because their users expect to wait.
+  if (work === undefined || isBatch(work) || computeMeanDurationMs(work.usual) >= USELESS_MS) return 'slow';
+  const uselessCount = countAbove(work.now, USELESS_MS);
+  const load = reports?.baselines.get(service.name)?.load.sumSince(work.sinceMs);
+  const shareOfService = load?.n ? uselessCount / work.now.spanMs / (load.n / load.spanMs) : 0;
+  const isWidespread = uselessCount > work.now.n / 2 || shareOfService >= ORDINARY_SHARE;
+  return uselessCount >= HANDFUL && isWidespread ? 'too-slow' : 'slow';
 }
