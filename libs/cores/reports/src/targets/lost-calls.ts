@@ -22,7 +22,7 @@ export function addLostCalls(target: Target, { baselines }: ReportsView): Calls[
   const troubled = target.calls.filter((report) => findSeries(report)?.ledger.failures.isWidespread);
   return [...Map.groupBy(troubled, findSeries)].flatMap(([series, reports]) => {
     const ofService = baselines.get(reports[0]?.from.service ?? '');
-    if (series === undefined || ofService === undefined) return [];
+    if (series === undefined || ofService === undefined || hasMoved(reports, target)) return [];
     const loss = series.ledger.calls?.findLoss(reports, ofService.ledger.all.failures.clients?.served ?? 0);
     if (loss === undefined) return [];
     for (const report of reports) report.sinceOnset = loss;
@@ -35,6 +35,11 @@ export function addLostCalls(target: Target, { baselines }: ReportsView): Calls[
     return reports;
   });
 }
+
+/** True if the service now calls the server under another name, so that no success can end the loss of the old one. */
+const hasMoved = (reports: readonly Calls[], { calls }: Target): boolean =>
+  reports.every(({ n }) => n === 0) &&
+  calls.some(({ from, to, n }) => n > 0 && from.service === reports[0]?.from.service && to !== reports[0].to);
 
 /** Work that fails on the calls has its own account, which also knows who is hurt. */
 function hasFailedWork(url: string, { failed }: LostCalls, { unusual }: ServiceLedger): boolean {
