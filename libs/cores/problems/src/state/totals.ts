@@ -44,8 +44,7 @@ export class Totals {
   /** Call this method in each evaluation until the problem closes, because counts arrive some seconds late. */
   follow(key: string, incidents: readonly Incident[], context: Context): void {
     const { nowUnixMs } = context.facts;
-    for (const other of incidents)
-      if (other.key !== key) for (const failed of filterByKind('failed', other.symptoms)) this.shared.add(failed.key);
+    for (const service of listFailingElsewhere(key, incidents)) this.shared.add(service);
     const { symptoms = [], victims = [] } = incidents.find((incident) => incident.key === key) ?? {};
     for (const { link } of victims) this.dependencies.add(`${link.from.key} ${link.to.key}`);
     for (const symptom of symptoms) {
@@ -114,6 +113,11 @@ export class Totals {
     });
   }
 }
+
+const listFailingElsewhere = (key: string, incidents: readonly Incident[]): string[] =>
+  incidents
+    .flatMap((other) => (other.key === key ? [] : filterByKind('failed', other.symptoms)))
+    .map((failed) => failed.key);
 
 /** The failures of a whole service are counted sooner than those of its routes, and include routes that no report names. */
 function listTolls(
