@@ -44,6 +44,7 @@ const usual: Beat = {
         from: 3,
         n: '8,0,1',
         failed: 1,
+        retried: 1,
         redirected: 1,
         refused: 2,
         status: 403,

@@ -18,7 +18,7 @@ interface Channel {
 }
 
 const CANCELLED = 1;
-const RESOURCE_EXHAUSTED = 8;
+const EXHAUSTED = { status: 8, name: 'RESOURCE_EXHAUSTED' };
 const READY = 2;
 const PEER_EVERY_MS = 1000;
 /** A channel that the program has closed is in this state. It fails calls that have not started as `UNAVAILABLE`. */
@@ -68,10 +68,10 @@ function patch(exports: unknown): void {
         const fault = GRPC_FAULTS.get(code);
         const step = fault === undefined ? undefined : stepOf(channel, String(details));
         notePeer(channel, made, call);
-        const tooLarge = code === RESOURCE_EXHAUSTED ? whyAnswerIsTooLarge(String(details), metadata) : undefined;
+        const tooLarge = code === EXHAUSTED.status ? whyAnswerIsTooLarge(String(details), metadata) : undefined;
         if (code === CANCELLED) call.drop();
         else if (tooLarge !== undefined)
-          call.end({ class: 'remote', code: 'RESOURCE_EXHAUSTED', error: tooLarge }, metadata);
+          call.end({ class: 'remote', code: EXHAUSTED.name, error: tooLarge }, metadata);
         else if (fault === 'UNAVAILABLE' && channel.getConnectivityState(false) === SHUTDOWN)
           call.end({ class: 'local', code: fault, error: details }, metadata);
         else
