@@ -63,12 +63,10 @@ describe('messages that get no reply', () => {
     expect(titles(world)).toEqual(['critical: Messages from gateway to worker get no reply']);
   });
 
-  test('are one warning if they are a third of a small pattern', () => {
+  test('page once, and stay one problem, if they are a third of a small pattern', () => {
     const world = lose({ [FILES]: { 200: 2.7, 500: 1.3, ...NO_REPLY } }, 300);
-    expect(world.sent).toEqual(['opened service/worker']);
-    expect(world.open).toMatchObject([
-      { severity: 'warning', impact: 'Some requests or jobs in gateway are failing.' },
-    ]);
+    expect(world.sent).toEqual(['opened service/worker', 'worsened service/worker']);
+    expect(world.open).toMatchObject([{ severity: 'critical', impact: expect.stringContaining('get no reply') }]);
   });
 
   test('send nothing if they are rare', () => {
