@@ -1,7 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { AppErrorFilter } from '@muster/service-host';
+import { AppErrorFilter, SERVICE_CONFIG } from '@muster/service-host';
+import { Module } from '@nestjs/common';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
 import { silentLogger } from '../../testing/silent-logger.js';
@@ -21,8 +22,13 @@ function build(text: string): void {
   writeFileSync(join(folder, 'index.html.br'), `packed ${text}`);
 }
 
-async function asked(url: string, headers: Record<string, string> = {}) {
-  const module = await Test.createTestingModule({ imports: [PageModule] })
+@Module({})
+class Settings {}
+
+async function asked(url: string, headers: Record<string, string> = {}, tls = {}) {
+  const providers = [{ provide: SERVICE_CONFIG, useValue: { tls } }];
+  const settings = { module: Settings, global: true, providers, exports: providers };
+  const module = await Test.createTestingModule({ imports: [settings, PageModule] })
     .overrideProvider(PageFiles)
     .useValue(new PageFiles(folder))
     .compile();
@@ -30,7 +36,7 @@ async function asked(url: string, headers: Record<string, string> = {}) {
   app.useGlobalFilters(new AppErrorFilter(silentLogger));
   app.getHttpAdapter().get('/', () => ({ service: 'gateway' }));
   await app.init();
-  const answer = await app.inject({ url, headers });
+  const answer = await app.inject({ url, headers, remoteAddress: '10.0.0.9' });
   await app.close();
   return answer;
 }
@@ -73,4 +79,17 @@ test('a page that was not built says what to do, and leaves the gateway itself a
   const answer = await asked('/ui/', BROWSER);
   expect([answer.statusCode, answer.payload]).toEqual([503, expect.stringContaining('npm run build')]);
   expect((await asked('/', BROWSER)).json()).toEqual({ service: 'gateway' });
+});
+
+test('where it is set, a browser on another machine gets the page only by HTTPS, and a program stays', async () => {
+  build('page');
+  const [headers, tls] = [
+    { ...BROWSER, host: 'muster:8080' },
+    { certFile: 'crt', redirectBrowsers: true },
+  ];
+  const page = await asked('/ui/problems?all', headers, tls);
+  expect([page.statusCode, page.headers.location]).toEqual([307, 'https://muster:8080/ui/problems?all']);
+  expect(page.headers['strict-transport-security']).toBeUndefined();
+  expect((await asked('/', { host: 'muster:8080' }, tls)).statusCode).toBe(200);
+  expect((await asked('/ui/', headers, { certFile: 'crt' })).statusCode).toBe(200);
 });

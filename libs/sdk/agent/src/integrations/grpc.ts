@@ -70,8 +70,7 @@ function patch(exports: unknown): void {
         notePeer(channel, made, call);
         const tooLarge = code === EXHAUSTED.status ? whyAnswerIsTooLarge(String(details), metadata) : undefined;
         if (code === CANCELLED) call.drop();
-        else if (tooLarge !== undefined)
-          call.end({ class: 'remote', code: EXHAUSTED.name, error: tooLarge }, metadata);
+        else if (tooLarge !== undefined) call.end({ class: 'remote', code: EXHAUSTED.name, error: tooLarge }, metadata);
         else if (fault === 'UNAVAILABLE' && channel.getConnectivityState(false) === SHUTDOWN)
           call.end({ class: 'local', code: fault, error: details }, metadata);
         else
