@@ -202,6 +202,7 @@ export class Reports {
       },
       untaken: this.queues.untaken,
       unanswered: this.queues.unanswered,
+      betweenLosses: this.queues.betweenLosses,
       coverage: this.coverage,
       baselines: this.baselines.services,
       nowMs,

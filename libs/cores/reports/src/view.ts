@@ -145,6 +145,8 @@ export interface ReportsView {
   readonly untaken: readonly Untaken[];
   /** Holds the URLs of the patterns on which a tenth of the replies has been missing since an onset. */
   readonly unanswered: ReadonlySet<string>;
+  /** Holds the URLs of the patterns that have lost replies, and whose messages are too rare to show a repair yet. */
+  readonly betweenLosses: ReadonlySet<string>;
   /** Says which partitions no member holds. Only the leader knows that. */
   readonly coverage: CoverageView;
   /** Maps each service to its baselines. All times in the baselines use the same monotonic clock as `nowMs`. */

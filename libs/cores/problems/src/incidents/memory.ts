@@ -7,29 +7,44 @@
  */
 import { FAILURES_MIN, isHandler, SETTLING_MS } from '@muster/reports';
 import { hasWaited } from '../input/errors.js';
-import { identifyRoute, type LastExplanation, type LastHarm, type Memory } from '../input/past.js';
+import { identifyRoute, type LastExplanation, type LastHarm, type Memory, type SeriesName } from '../input/past.js';
+import { ROUTES_MAX } from '../input/limits.js';
 import { getTraits } from '../links/traits.js';
 import { isAfterFailure, listSlowWork } from '../symptoms/of-slow-work.js';
 import { filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context, Topology } from '../topology/topology.js';
 import { type Incident, isSuffering } from './incidents.js';
 
-export function rememberIncidents(incidents: readonly Incident[], context: Context): Memory {
+export function rememberIncidents(incidents: readonly Incident[], context: Context): Omit<Memory, 'paged'> {
   const { facts, past, topology } = context;
   const harmed = new Map(past.harmed);
   const heldUp = carryHeldUp(context);
+  const failedAtCause = new Map(past.failedAtCause);
   for (const incident of incidents) {
     const harm = { by: incident.key, atUnixMs: facts.nowUnixMs };
     for (const key of listHarmedKeys(incident, topology)) harmed.set(key, harm);
     for (const key of listHeldUpKeys(incident, topology)) heldUp.set(key, harm);
+    failedAtCause.set(incident.key, listFailedAtCause(incident, failedAtCause.get(incident.key)));
   }
   return {
     seenSince: past.seenSince,
     openAt: past.openAt,
     harmed,
     heldUp,
+    failedAtCause,
     explained: rememberExplained(incidents, context),
   };
+}
+
+/** Earlier series stay in the list, because one evaluation shows only a few of those that rare work fails on. */
+function listFailedAtCause({ key, causes, symptoms }: Incident, earlier: readonly SeriesName[] = []): SeriesName[] {
+  const ofCauses = causes.flatMap((cause): readonly Symptom[] => cause.symptoms);
+  const routes = filterByKind('failed', ofCauses).map(({ service, route }) => ({ service: service.name, name: route }));
+  const calls = filterByKind('calls', symptoms)
+    .filter(({ target }) => target.key === key)
+    .flatMap(({ service, calls: reports }) => reports.map(({ to }) => ({ service: service.name, name: to })));
+  const all = [...(routes.length > 0 ? routes : calls), ...earlier];
+  return [...new Map(all.map((series) => [`${series.service} ${series.name}`, series])).values()].slice(0, ROUTES_MAX);
 }
 
 /** A cause may be missed for a moment, so it counts as ended only after some seconds. */
@@ -76,7 +91,9 @@ function listHarmedKeys({ key, causes, symptoms, victims, recovering }: Incident
  * slowdown, because it is used to tell delays that come from failures apart from slowdowns.
  */
 function listHeldUpKeys({ causes, symptoms }: Incident, topology: Topology): string[] {
-  if (causes.some(({ kind }) => kind === 'slow')) return [];
+  // A slowdown without a reason says nothing that the timeouts beside it do not say.
+  const slow = causes.filter((cause) => cause.kind === 'slow');
+  if (slow.length === causes.length || slow.some(({ breakdown }) => breakdown.fault !== 'unknown')) return [];
   return symptoms
     .filter(holdsUpWork)
     .flatMap((symptom) => (symptom.kind === 'group' ? (topology.findConsumer(symptom.group)?.key ?? []) : symptom.key));
@@ -89,7 +106,7 @@ function listHeldUpKeys({ causes, symptoms }: Incident, topology: Topology): str
 export function holdsUpWork(symptom: Symptom): boolean {
   if (symptom.form === 'failed') {
     const { isMaterial, failures, route } = symptom;
-    return isMaterial && failures.streak >= FAILURES_MIN && (hasWaited(failures) || isHandler(route));
+    return isMaterial && (hasWaited(failures) || (isHandler(route) && failures.streak >= FAILURES_MIN));
   }
   if (symptom.kind === 'calls') return symptom.isWaiting && symptom.calls.some(({ isBackground }) => !isBackground);
   if (symptom.kind === 'member')

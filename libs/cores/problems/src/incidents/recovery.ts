@@ -128,7 +128,17 @@ function acceptNewLevel({ problem, facts }: Situation): Fate | undefined {
 
 /** A problem stays as it is while Muster lacks the data to tell whether the problem is over. */
 function keepUnjudged(situation: Situation): Fate | undefined {
-  return isUnmended(situation.problem, situation) || isUnjudged(situation) ? { kind: 'unknown' } : undefined;
+  const isUnknown = isUnmended(situation.problem, situation) || isUnjudged(situation) || isBetweenFailures(situation);
+  return isUnknown ? { kind: 'unknown' } : undefined;
+}
+
+/** Rare work pauses between its failures. One series at the cause that has worked for long enough shows the repair. */
+function isBetweenFailures({ problem, past, facts }: Situation): boolean {
+  const { baselines, betweenLosses } = facts.reports ?? {};
+  const answers = (past.failedAtCause.get(problem.key) ?? []).map(({ service, name }) =>
+    betweenLosses?.has(name) ? true : baselines?.get(service)?.series.get(name)?.ledger.failures.isBetweenFailures(),
+  );
+  return answers.includes(true) && !answers.includes(false);
 }
 
 /** A problem stays open while services that it harmed still have symptoms. */

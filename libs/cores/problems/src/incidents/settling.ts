@@ -7,6 +7,7 @@
 import {
   FAILURES_MIN,
   isJob,
+  LAST_FAILURE_MS,
   LATE_REPORT_MS,
   LEVELS,
   RECOVERY_MS,
@@ -18,12 +19,14 @@ import {
 } from '@muster/reports';
 import { isDefect } from '../input/errors.js';
 import type { Facts, Watched } from '../input/facts.js';
+import { findRepair } from '../input/fault.js';
 import { isAnyBlindTo } from '../input/observation.js';
-import type { Past } from '../input/past.js';
+import { isSlowdown, type JudgedProblem, listConcernedKeys, type Past } from '../input/past.js';
 import { readLastWords, parseMention } from '../input/prose.js';
 import { mayBeOfServer } from '../links/by-names.js';
 import type { Cause, SlowCause } from '../links/cause.js';
 import type { Graph } from '../links/graph.js';
+import { findFailingTarget } from '../links/loss-reasons.js';
 import { isBatch } from '../links/slow-verdict.js';
 import { getTraits } from '../links/traits.js';
 import type { WorkSymptom } from '../symptoms/loss.js';
@@ -43,6 +46,7 @@ type WaitRule = (newCause: NewCause) => number | undefined;
 const WAIT_RULES: readonly WaitRule[] = [
   skipWaitForCallers,
   waitAfterEndedCalls,
+  deferToPagedTarget,
   waitAfterIncident,
   waitForRestartedMembers,
   waitForSuspects,
@@ -90,6 +94,17 @@ function waitAfterEndedCalls({ cause, graph }: NewCause): number | undefined {
   const hasOtherLinks =
     cause.kind === 'work' && cause.symptoms.every((symptom) => graph.listLinksFrom(symptom).length > 1);
   return hasOtherLinks ? RECOVERY_MS : undefined;
+}
+
+/**
+ * Work that fails on its calls to a party that has paged belongs to that problem. Where work is rare, the reports of
+ * both sides seldom show their failures at the same time, so the link between them is missing now and then.
+ */
+function deferToPagedTarget({ cause, past, topology }: NewCause): number | undefined {
+  const hasPaged = (key = ''): boolean => past.paged.has(key);
+  if (cause.kind !== 'work') return undefined;
+  const targets = cause.symptoms.map((work) => findFailingTarget(work, { topology })?.key);
+  return targets.every(hasPaged) ? LAST_FAILURE_MS.until : undefined;
 }
 
 /**
@@ -203,7 +218,19 @@ function isOwnLoss({ member, condition }: MemberSymptom, { reports }: Facts): bo
 function isSlowdownSettled(cause: SlowCause, symptoms: readonly SlowSymptom[], graph: Graph, past: Past): boolean {
   if (isKnownToBeSlow(cause, past)) return true;
   const isOpen = past.open.has(cause.key);
+  if (!isOpen && waitsForTroubledTarget(cause, past)) return false;
   return symptoms.some((symptom) => (isOpen || !symptom.work?.hasEnded) && hasLasted(symptom, cause, graph));
+}
+
+/**
+ * True if the way to a service is blamed for slow calls while a problem that has paged may keep its work waiting. Work
+ * that ends in a timeout, or never, is missing in its durations, so the service only seems to be quick.
+ */
+function waitsForTroubledTarget({ breakdown: { fault, wait } }: SlowCause, past: Past): boolean {
+  const key = fault === 'connection' ? wait?.target.key : undefined;
+  const mayBeOfTimeouts = (problem: JudgedProblem): boolean =>
+    !isSlowdown(problem) && past.paged.has(problem.key) && (findRepair(problem.faultKind) ?? 'waiting') === 'waiting';
+  return past.problems.some((problem) => mayBeOfTimeouts(problem) && listConcernedKeys(problem).includes(key ?? ''));
 }
 
 /**

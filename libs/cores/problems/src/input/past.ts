@@ -34,6 +34,12 @@ export interface LastExplanation {
   readonly hasEnded: boolean;
 }
 
+/** Names the series of a route, or of the calls to a target. */
+export interface SeriesName {
+  readonly service: string;
+  readonly name: string;
+}
+
 /** Holds what one evaluation hands to the next. */
 export interface Memory {
   /**
@@ -48,6 +54,10 @@ export interface Memory {
   readonly heldUp: ReadonlyMap<string, LastHarm>;
   /** Maps the id of a route to the last time at which a problem explained its failures. */
   readonly explained: ReadonlyMap<string, LastExplanation>;
+  /** Maps the key of an open problem to the series that have failed at its cause, and would show its repair first. */
+  readonly failedAtCause: ReadonlyMap<string, readonly SeriesName[]>;
+  /** Holds the keys of the open problems that have been critical while none of their members was down. */
+  readonly paged: ReadonlySet<string>;
 }
 
 export const NO_MEMORY: Memory = {
@@ -56,6 +66,8 @@ export const NO_MEMORY: Memory = {
   harmed: new Map(),
   heldUp: new Map(),
   explained: new Map(),
+  failedAtCause: new Map(),
+  paged: new Set(),
 };
 
 export const identifyRoute = ({ key, route }: { readonly key: string; readonly route: string }): string =>
@@ -84,6 +96,8 @@ export class Past implements Memory {
   readonly harmed: Map<string, LastHarm>;
   readonly heldUp: Memory['heldUp'];
   readonly explained: Memory['explained'];
+  readonly failedAtCause: Memory['failedAtCause'];
+  readonly paged: Memory['paged'];
   /** Holds the observations of the previous evaluation. */
   readonly seenBefore: Memory['seenSince'];
   private readonly nowUnixMs: number;
@@ -99,6 +113,8 @@ export class Past implements Memory {
       ...this.problems.map(({ key }) => key),
       ...this.problems.flatMap((problem) => listWrongAddressKeys(problem, facts)),
     ]);
+    this.failedAtCause = new Map([...memory.failedAtCause].filter(([key]) => this.open.has(key)));
+    this.paged = new Set([...memory.paged].filter((key) => this.open.has(key)));
     this.openAt = new Map([...memory.openAt].filter(([, atUnixMs]) => this.agoMs(atUnixMs) < RECENT_MS));
     this.harmed = new Map([...memory.harmed].filter(([, { atUnixMs }]) => this.agoMs(atUnixMs) < RECOVERY_MS));
     this.explained = new Map(

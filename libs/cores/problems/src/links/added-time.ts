@@ -10,6 +10,7 @@ import {
   CLEAR_SHARE,
   computeConcurrency,
   createUse,
+  exceedsCount,
   GROWN_TIMES,
   HELD_BACK,
   noTotals,
@@ -138,7 +139,9 @@ export function analyzeAddedTime(
   const usualSlowConcurrency = sumBy(slow, ({ usual }) => computeConcurrency(usual));
   const usualConcurrency = Math.max(computeConcurrency(load.usual), usualSlowConcurrency);
   const costGrowth = isDeniedCpu(load) ? 1 : divideOrZero(slowWork.usual.ms, usualConcurrency);
-  const trafficGrowth = Math.max(computeGrowth(rate, Number), costGrowth);
+  const growth = Math.max(computeGrowth(rate, Number), costGrowth);
+  // A few requests in a short time are no surge, because they come so by chance.
+  const trafficGrowth = exceedsCount(load.now.n, load.now.n / Math.max(1, growth)) ? growth : Math.min(1, growth);
 
   const isLoopBusy = slowWork.now.busyMs - slowWork.usual.busyMs >= BUSY_SHARE * addedMs;
   // Waiting for a CPU is checked separately, because the event loop counts as idle during that wait.

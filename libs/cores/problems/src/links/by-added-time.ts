@@ -15,8 +15,16 @@ import {
   RECENT_MS,
   SLOW_INTERVALS,
 } from '@muster/reports';
+import { hasWaited } from '../input/errors.js';
+import type { WorkSymptom } from '../symptoms/loss.js';
 import { buildSlowSymptom, isAfterFailure, isMedianSlow, listSlowWork } from '../symptoms/of-slow-work.js';
-import { type GroupSymptom, filterByKind, type SlowSymptom, type Symptom } from '../symptoms/symptom.js';
+import {
+  type CallsSymptom,
+  type GroupSymptom,
+  filterByKind,
+  type SlowSymptom,
+  type Symptom,
+} from '../symptoms/symptom.js';
 import type { Context, Service } from '../topology/topology.js';
 import { computeGrowth, computeMeanDurationMs, computeWorkRate } from './added-time.js';
 import { type Breakdown, computeBreakdown, isLongPoll } from './breakdown.js';
@@ -143,9 +151,12 @@ export class AddedTimeExplainer {
   private judgeSuddenOverloads(judged: readonly JudgedSlowdown[], graph: Graph, context: Context): JudgedSlowdown[] {
     const { reports } = context.facts;
     if (reports === undefined) return [];
+    // Timeouts that have lasted without a slowdown do not come from a load that has risen since.
+    const isSudden = ({ key, sinceOnset }: WorkSymptom): boolean =>
+      context.past.slow.has(key) || (sinceOnset?.sinceMs ?? 0) < RECENT_MS;
     const timeouts = graph
       .listUnlinked('failed')
-      .filter(({ isMaterial, failures }) => isMaterial && failures.class === 'timeout');
+      .filter((work) => work.isMaterial && work.failures.class === 'timeout' && isSudden(work));
     return [...new Set(timeouts.map(({ service }) => service))].flatMap((service) => {
       const baselines = reports.baselines.get(service.name);
       if (!baselines || baselines.isOff || judged.some(({ symptom }) => symptom.service === service)) return [];
@@ -169,7 +180,7 @@ export class AddedTimeExplainer {
       const { symptom, callee, breakdown, alone } = slowdown;
       const next =
         callee === undefined
-          ? findFailureAtTarget(slowdown, graph)
+          ? (findFailureAtTarget(slowdown, graph) ?? findUnansweredCalls(slowdown, graph, context))
           : this.findOrAddCallee(slowdown, callee, slowdowns, graph, context);
       if (next === undefined) {
         chainEnds.push(slowdown);
@@ -230,4 +241,23 @@ function findFailureAtTarget({ symptom, key, breakdown }: JudgedSlowdown, graph:
       ['shared-step', 'caller', 'topic'].includes(graph.listLinksFrom(calls)[0]?.basis ?? ''),
   );
   return explainedCalls ?? filterByKind('dependency', graph.listMaterialAt(key))[0];
+}
+
+/**
+ * Returns the calls that the slow work waits for, if many of them time out although their target is quick. The time is
+ * then spent waiting for answers that never come, so the loss of those answers is the trouble.
+ */
+function findUnansweredCalls(
+  { symptom, breakdown }: JudgedSlowdown,
+  graph: Graph,
+  { past }: Context,
+): Symptom | undefined {
+  // An open slowdown explains the timeouts that come later.
+  if (breakdown.fault !== 'connection' || past.slow.has(symptom.key)) return undefined;
+  const timesOut = ({ calls, failed, count, missingReplies }: CallsSymptom): boolean =>
+    missingReplies.some(({ isFailing }) => isFailing) ||
+    (failed >= ORDINARY_SHARE * count && calls.some(({ failures }) => failures !== undefined && hasWaited(failures)));
+  return filterByKind('calls', graph.listSymptomsAt(symptom.key)).find(
+    (calls) => calls.target.key === breakdown.wait?.target.key && timesOut(calls),
+  );
 }

@@ -67,7 +67,10 @@ export const listErrorsOfHandler = (dead: SymptomOf<'dead-letters'>, graph: Grap
   filterByKind('loss', graph.listSymptomsAt(dead.key)).filter((loss) => isErrorOfHandler(loss, dead));
 
 /** Returns the target of the call on which the route mostly fails, unless the failure is the service's own fault. */
-export function findFailingTarget({ failures, service }: WorkSymptom, { topology }: Context): Target | undefined {
+export function findFailingTarget(
+  { failures, service }: WorkSymptom,
+  { topology }: Pick<Context, 'topology'>,
+): Target | undefined {
   if (!failures.via || isOwnFault(failures) || failures.class === 'pool') return undefined;
   return topology.findTargetByUrl(failures.via, service);
 }
@@ -110,7 +113,10 @@ function findNeededCalls(loss: LossSymptom, graph: Graph, { past }: Context): Ca
   return filterByKind('calls', graph.listSymptomsAt(loss.key)).filter((calls) => {
     const isMade = calls.calls.some(({ isBackground, n, overdue }) => !isBackground && (n > 0 || Boolean(overdue)));
     const isRelated = beganTogether(loss, calls) || past.harmed.get(loss.key)?.by === calls.target.key;
-    return calls.isFailing && !calls.target.isExternal && isMade && isRelated;
+    // The error behind the refusals may name the call, which is rare work's only evidence between its pieces.
+    const { isCallFailure, via } = (loss.form === 'rejected' ? loss.counted : undefined) ?? {};
+    const isNamed = isCallFailure === true && calls.calls.some(({ to }) => to === via);
+    return calls.isFailing && !calls.target.isExternal && (isNamed || (isMade && isRelated));
   });
 }
 

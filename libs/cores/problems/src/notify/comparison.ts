@@ -41,12 +41,14 @@ export interface Comparison extends VerdictPair, DecisionContext {
 
 export function compareWithLastSent(current: Verdict, lastSent: LastSent, context: DecisionContext): Comparison {
   const pair = { current, lastSent };
+  // The first cause that is found for a page without one is its explanation, and no further fault.
+  const isUnexplained = !lastSent.hasCause;
   return {
     ...pair,
     ...context,
     msSinceSent: Math.abs(context.nowUnixMs - lastSent.atUnixMs),
-    hasNewError: hasNewError(pair),
-    signsOfNewFault: [...listNewRepairs(pair), ...listUnexplained(pair)],
+    hasNewError: !isUnexplained && hasNewError(pair),
+    signsOfNewFault: isUnexplained ? [] : [...listNewRepairs(pair), ...listUnexplained(pair)],
   };
 }
 

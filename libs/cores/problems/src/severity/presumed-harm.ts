@@ -119,7 +119,7 @@ export function presumeUntriedStillFails(symptoms: readonly Symptom[]): Harm[] {
 
 /**
  * Presumes that the harm goes on while a route's account shows the loss of a tenth. This rule too is applied only to
- * problems that are already critical, because the last seconds of a quiet route often hold few failures by chance.
+ * problems that have been critical, because the last seconds of a quiet route often hold few failures by chance.
  */
 export const presumeLossGoesOn = (symptoms: readonly Symptom[]): Harm[] =>
   filterByKind('failed', symptoms)

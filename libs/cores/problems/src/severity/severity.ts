@@ -31,6 +31,12 @@ export const LOWEST_SEVERITY: Severity = 'warning';
 export const rankSeverity = (severity: string | undefined): number => ['warning', 'critical'].indexOf(severity ?? '');
 export const isPage = (severity: string | undefined): boolean => severity === 'critical';
 
+/** A page for a member that was down is left out, because it says nothing about the harm of the other causes. */
+export function rememberPaged({ paged, problems }: Context['past']): Set<string> {
+  const paging = problems.filter(({ severity, downCount }) => isPage(severity) && !downCount);
+  return new Set([...paged, ...paging.map(({ key }) => key)]);
+}
+
 export interface Rating {
   readonly harm: Harm;
   readonly severity: Severity;
@@ -111,7 +117,12 @@ function listPresumedHarms(causes: readonly Cause[], symptoms: readonly Symptom[
   // A critical problem stays critical during a pause in the traffic only if this cause must have made it critical. With
   // a second cause or a member that was down, the severity may have come from those instead.
   const wasCriticalForThis = causes.length === 1 && isPage(earlier?.severity) && !earlier?.downCount;
-  return wasCriticalForThis ? [...harms, ...presumeUntriedStillFails(symptoms), ...presumeLossGoesOn(symptoms)] : harms;
+  const hasPaged = wasCriticalForThis || (causes.length === 1 && context.past.paged.has(earlier?.key ?? ''));
+  return [
+    ...harms,
+    ...(wasCriticalForThis ? presumeUntriedStillFails(symptoms) : []),
+    ...(hasPaged ? presumeLossGoesOn(symptoms) : []),
+  ];
 }
 
 /**

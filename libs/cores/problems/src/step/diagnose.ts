@@ -6,7 +6,7 @@ import type { Facts } from '../input/facts.js';
 import { type JudgedProblem, type Memory, NO_MEMORY, Past } from '../input/past.js';
 import { AddedTimeExplainer, type SlowVerdicts } from '../links/by-added-time.js';
 import { linkSymptoms } from '../links/links.js';
-import { rateIncident } from '../severity/severity.js';
+import { rateIncident, rememberPaged } from '../severity/severity.js';
 import type { Findings } from '../state/review.js';
 import { findSymptoms } from '../symptoms/symptoms.js';
 import type { Stages } from '../text/explanation.js';
@@ -43,7 +43,7 @@ export function diagnose(facts: Facts, openProblems: readonly JudgedProblem[], c
     const verdict = judgeIncident(incident, incidents, context);
     return buildFinding(verdict, wordIncident(verdict, incidents, { ...context, incident }));
   });
-  const memory = rememberIncidents(outlook.incidents, context);
+  const memory = { ...rememberIncidents(outlook.incidents, context), paged: rememberPaged(context.past) };
   return {
     found,
     unknown: outlook.unknown,

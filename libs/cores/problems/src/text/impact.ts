@@ -28,7 +28,7 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: re
   'part-fails': formatFailingPart,
   'requests-rejected': formatRejected,
   'replies-missing': (name, { lostShare = 1 }) =>
-    `${formatShare(lostShare)} of these messages from ${name} get no reply.`,
+    `${lostShare > 0 ? formatShare(lostShare) : 'Some'} of these messages from ${name} get no reply.`,
   'connections-reset': (name) => `New connections to ${name} are being reset. Muster cannot count those requests.`,
   'no-traffic': (name) => `Users cannot reach ${name}.`,
   'work-hangs': (name) => `Requests or jobs in ${name} are hanging.`,

@@ -10,7 +10,10 @@ import { addFading, computeKeptShare } from '../learning/fading-sum.js';
 import type { Finding } from '../learning/life-cycle.js';
 import {
   FAILURES_MIN,
+  GOOD_WORK_MS_MAX,
   HALF_LIFE_MS,
+  HANDFUL,
+  LAST_FAILURE_MS,
   ORDINARY_SHARE,
   OUTAGE_SHARE,
   PERIOD,
@@ -156,6 +159,24 @@ export class FailedWork extends Account<Period> {
     if (this.plateau.isAftermath && this.sinceFailureMs + WINDOW_MS / 2 >= this.plateau.total.ms) return true;
     const byTime = good > 0 && computeTallyShare(held) >= ORDINARY_SHARE ? this.sinceFailureMs / held.ms : 0;
     return held.failed * Math.max(byTime, good / Math.max(1, held.count - good)) >= STOPPED.missing;
+  }
+
+  /**
+   * True if work is so rare that the pause since its last failure is no sign of a repair yet. It is undefined if too few
+   * failures are held to tell. `idleMs` has passed since the last step.
+   */
+  isBetweenFailures(idleMs = 0): boolean | undefined {
+    const { held, sinceFailureCount: good } = this;
+    if (held === undefined || held.failed < FAILURES_MIN) return undefined;
+    const pauseMs = this.sinceFailureMs + idleMs;
+    if (pauseMs > (good > 0 ? GOOD_WORK_MS_MAX : LAST_FAILURE_MS.until)) return false;
+    const missedByCount = (held.failed * good) / Math.max(1, held.count - good - held.failed);
+    const failuresPerMs = held.failed / Math.max(1, held.ms - this.sinceFailureMs);
+    // Failures that fill every window leave no pause, so their end is seen at once.
+    if (failuresPerMs * WINDOW_MS >= FAILURES_MIN) return false;
+    const missedByTime = failuresPerMs * pauseMs;
+    // Work comes in bursts, so a pause without any work says far less than one with good work.
+    return Math.max(missedByCount, good > 0 ? missedByTime : missedByTime / HANDFUL) < HANDFUL;
   }
 
   isFailingWithin(ms: number): boolean {

@@ -38,6 +38,9 @@ export const LATE_REPORT_MS = 6000;
  * a share of so few means nothing. Shares that are compared assume as many successes, so that 1 of 1 is not 100%.
  */
 export const HANDFUL = 5;
+
+/** With the delay of a closing, this lets a problem close within two minutes of good work, however rare that is. */
+export const GOOD_WORK_MS_MAX = 90_000;
 /**
  * Users count as harmed once this share of calls or requests fails. A smaller share is no evidence of a fault, because
  * every system has some errors.

@@ -30,3 +30,14 @@ test.each(['stretch', 'browsing'])(
   },
   TEST_MS_MAX,
 );
+
+// These cases have rare work, whose pauses and second symptoms look like a repair or like a new cause.
+test.each([2, 34, 52, 58, 64, 82, 87, 100, 122, 123, 137, 139, 264])(
+  'the loss of seed %i pages once',
+  (seed) => {
+    const { violations, counts } = simulateHarm({ seed, property: 'calm' });
+    expect(violations).toEqual([]);
+    expect(counts.calm).toBe(1);
+  },
+  TEST_MS_MAX,
+);

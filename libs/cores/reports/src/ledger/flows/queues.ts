@@ -31,6 +31,8 @@ export class Queues {
   untaken: readonly Untaken[] = [];
   /** Holds the URLs of the patterns on which a tenth of the replies has been missing since an onset. */
   unanswered: ReadonlySet<string> = new Set();
+  /** Holds the URLs of the patterns that have lost replies, and whose messages are too rare to show a repair yet. */
+  betweenLosses: ReadonlySet<string> = new Set();
   private readonly accounts = new Map<string, QueueAccount>();
   private readonly subscribers = new Map<string, Subscriber>();
   /** Holds the queues to which jobs have been sent, each with the account of its replies. */
@@ -65,6 +67,9 @@ export class Queues {
     this.untaken = [...this.fed.keys()].flatMap((queue) => queue.review(nowMs) ?? []);
     for (const replies of this.fed.values()) replies.review(nowMs);
     this.unanswered = new Set([...this.fed].flatMap(([{ url }, replies]) => (replies.isWidespread ? url : [])));
+    this.betweenLosses = new Set(
+      [...this.fed].flatMap(([{ url }, replies]) => (replies.isBetweenFailures(nowMs) ? url : [])),
+    );
     if (nowMs - this.sweptAtMs < HALF_LIFE_MS.load) return;
     const isOld = (atMs: number): boolean => nowMs - atMs > HALF_LIFE_MS.durations;
     for (const [nodeId, { freshUntilMs }] of this.subscribers) if (isOld(freshUntilMs)) this.subscribers.delete(nodeId);

@@ -13,6 +13,10 @@ export class ReplyAccount {
     return this.account.isWidespread;
   }
 
+  isBetweenFailures(nowMs: number): boolean {
+    return this.account.isBetweenFailures(nowMs - this.bookedAtMs) === true;
+  }
+
   /** `newShare` is the part of the sender's window that its previous heartbeat did not cover. */
   note({ n, failures }: CallReport, newShare: number): void {
     this.step.count += newShare * n;
