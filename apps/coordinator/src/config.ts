@@ -1,6 +1,7 @@
 /** Settings of the coordinator: sections that it shares with others, and its own. */
-import { httpSection, sections } from '@muster/config';
+import { accessModeOf, httpSection, sections } from '@muster/config';
 import { HEARTBEATS_TOPIC, nodeIdSchema } from '@muster/contracts';
+import { isLoopback } from '@muster/service-host';
 import { z } from 'zod';
 import { groups } from './consumer-groups/settings.js';
 import { leases } from './leases/settings.js';
@@ -133,3 +134,7 @@ function groupProblems({ cluster, raft }: Sections): { path: string[]; message: 
       });
   return problems;
 }
+
+/** Whether anybody who reaches this coordinator from another machine can change members. */
+export const isExposed = (config: CoordinatorConfig): boolean =>
+  accessModeOf(config) === 'open' && !isLoopback(config.http.host);

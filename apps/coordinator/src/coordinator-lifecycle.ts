@@ -1,46 +1,72 @@
-/** Ties the coordinator to the life of the application. */
-import type { MessageBus } from '@muster/contracts';
-import { formatHindrance } from '@muster/explain';
-import { ownHindranceOf } from '@muster/membership';
-import { MESSAGE_BUS, whyRefused } from '@muster/messaging';
-import { whyNoPart } from '@muster/replicated-log';
-import { HealthRegistry } from '@muster/telemetry';
+/**
+ * Starts and stops the parts whose order matters. Nest orders hooks by the imports of modules, and stops in the reverse
+ * order of the start; a coordinator cannot, because it must still judge, agree and publish while it leaves.
+ */
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
-import { TOPICS } from './beats/bus-reading.js';
-import { Coordinator } from './coordinator.js';
+import { Cluster } from './agreement/cluster.js';
+import { Reception } from './beats/reception.js';
+import { Checker } from './checked/checker.js';
+import { MembersFile } from './checked/members-file.js';
+import { GroupWatch } from './consumer-groups/group-watch.js';
+import { HandOver } from './consumer-groups/hand-over.js';
+import { Detection } from './detection/detection.js';
+import { GossipLink } from './detection/gossip-link.js';
+import { OwnMember } from './own-member/own-member.js';
+import { RestartWatch } from './problems/restart-watch.js';
+import { Publisher } from './publishing/publisher.js';
+import { Streams } from './status/streams.js';
 
-const TOPIC_NAMES = TOPICS.map(({ name }) => name);
+/** How long the last changes may take to get onto the bus. Milliseconds. */
+const LAST_PUBLISH_MS = 2000;
 
 @Injectable()
 export class CoordinatorLifecycle implements OnApplicationBootstrap, BeforeApplicationShutdown {
+  private closing: Promise<unknown> | null = null;
+
   constructor(
-    private readonly coordinator: Coordinator,
-    private readonly health: HealthRegistry,
-    @Inject(MESSAGE_BUS) private readonly bus: MessageBus,
+    private readonly cluster: Cluster,
+    private readonly restarts: RestartWatch,
+    private readonly detection: Detection,
+    private readonly checker: Checker,
+    private readonly reception: Reception,
+    private readonly publisher: Publisher,
+    private readonly ownMember: OwnMember,
+    private readonly consumerGroups: GroupWatch,
+    private readonly handOver: HandOver,
+    private readonly streams: Streams,
+    @Inject(MembersFile) private readonly membersFile: MembersFile | null,
+    @Inject(GossipLink) private readonly gossip: GossipLink | null,
   ) {}
 
-  onApplicationBootstrap(): Promise<void> {
-    const { group, cluster } = this.coordinator;
-    // A coordinator without quorum is ready: it serves reads and states their age. A restart would only harm it.
-    this.health.register('raft', () => {
-      const detail = whyNoPart(group.status());
-      return { ok: detail === '', detail: detail === '' ? cluster.status().fault : detail };
-    });
-    // For disruption budgets: a coordinator that does not count must not allow stopping another. The check runs only
-    // on request, and peers find each other without it, so it cannot keep a group from forming or healing.
-    this.health.registerOnRequest('quorum', () => {
-      const hindrance = ownHindranceOf(group.status());
-      return hindrance === null ? { ok: true } : { ok: false, detail: `it ${formatHindrance(hindrance)}` };
-    });
-    // Direct lanes cover an unreachable bus, but a bus that refuses requests needs an operator.
-    this.health.register('bus', () => {
-      const detail = whyRefused(this.bus.status(), TOPIC_NAMES);
-      return { ok: detail === '', detail };
-    });
-    return this.coordinator.start();
+  /** Does not wait for a leader: everything but verdicts works without one. */
+  async onApplicationBootstrap(): Promise<void> {
+    this.gossip?.start();
+    await this.restarts.start();
+    this.detection.start();
+    this.checker.start();
+    this.membersFile?.start();
+    this.reception.open();
+    this.publisher.start();
+    await this.ownMember.join();
   }
 
-  beforeApplicationShutdown(): Promise<void> {
-    return this.coordinator.close();
+  /** Idempotent. `MessagingModule` closes the bus afterwards. */
+  async beforeApplicationShutdown(): Promise<void> {
+    await (this.closing ??= Promise.all([this.close(), this.gossip?.leave()]));
+  }
+
+  private async close(): Promise<void> {
+    this.streams.close();
+    this.handOver.close();
+    this.membersFile?.close();
+    this.checker.close();
+    this.consumerGroups.close();
+    await this.cluster.handOver();
+    await this.ownMember.leave();
+    this.reception.close();
+    // No more verdicts from here on; our own leave was handled above.
+    this.detection.stop();
+    await Promise.all([this.publisher.stop(LAST_PUBLISH_MS), this.restarts.close()]);
+    await this.cluster.close();
   }
 }

@@ -1,14 +1,15 @@
 /** The coordinator as a service that `runService` or a test can start. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { Agent } from '@muster/agent';
+import { Lanes } from '@muster/lane-server';
 import { MESSAGE_BUS } from '@muster/messaging';
 import { Access, AGENT_LANE, refuseLockOut, type ServiceDefinition, tokenGate } from '@muster/service-host';
 import type { MicroserviceOptions } from '@nestjs/microservices';
 import { AppModule } from './app.module.js';
 import { heartbeatStrategy } from './beats/bus-reading.js';
 import { type CoordinatorConfig, coordinatorSchema } from './config.js';
-import { Coordinator } from './coordinator.js';
-import type { OutsideParts } from './core.module.js';
+import type { OutsideParts } from './connections/connections.module.js';
 import { Operators } from './raft/operators.js';
 import { keepRawBodies } from './raft/raw-bodies.js';
 import { isSheddable } from './sheddable.js';
@@ -31,12 +32,12 @@ export const coordinatorService = (
     const operators = app.get(Operators);
     keepRawBodies(app, { stateBytesMax, mayRestore: (headers) => operators.check({ headers }) });
     app.connectMicroservice<MicroserviceOptions>({
-      strategy: heartbeatStrategy(app.get(MESSAGE_BUS), app.get(Coordinator).agent, beatPartitions, host),
+      strategy: heartbeatStrategy(app.get(MESSAGE_BUS), app.get(Agent), beatPartitions, host),
     });
   },
   // Direct lanes are upgrades on the port of the service.
   front: (app) => {
-    const { lanes } = app.get(Coordinator);
+    const lanes = app.get(Lanes);
     return { upgrade: (request, stream, head) => lanes.upgrade(request, stream, head) };
   },
   isSheddable,

@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Agent } from '@muster/agent';
 import {
   type ClusterEvent,
   clusterEventSchema,
@@ -18,7 +19,6 @@ import { type RunningService, startService } from '@muster/service-host';
 import { eventually, freePort, until } from '@muster/testing';
 import { Cluster } from '../src/agreement/cluster.js';
 import { coordinatorService } from '../src/coordinator-service.js';
-import { Coordinator } from '../src/coordinator.js';
 import { RAFT_CONTROL } from '../src/leader/raft-control.js';
 import { MemoryBus } from './memory-bus.js';
 import { currentTimers, eventuallyInTime, hurried, syncTimeWith } from './time.js';
@@ -175,7 +175,7 @@ export class CoordinatorTrio {
     await Promise.all(FOUNDERS.filter((nodeId) => this.gone.has(nodeId)).map((nodeId) => this.open(nodeId)));
     const leader = await this.leader();
     for (const { nodeId, service } of this.places.values()) {
-      const { incarnation } = service.app.get(Coordinator).agent;
+      const { incarnation } = service.app.get(Agent);
       await eventuallyInTime(
         `${nodeId} is HEALTHY again`,
         () => leader.cluster.membership.member(nodeId)?.record,

@@ -4,30 +4,26 @@
  */
 import { systemTimers, TIMERS } from '@muster/base';
 import type { MemberCommand } from '@muster/membership';
-import { Lanes } from '@muster/lane-server';
-import { MESSAGE_BUS } from '@muster/messaging';
+import { MESSAGE_BUS, WITHOUT_KAFKA } from '@muster/messaging';
 import { ClientTls } from '@muster/net';
-import { Reports } from '@muster/reports';
+import { Reach } from '@muster/prober';
+import { RaftGroup } from '@muster/raft-node';
 import { Access, type RunningService, startService, tokenGate } from '@muster/service-host';
 import type { DynamicModule, InjectionToken } from '@nestjs/common';
+import { AgreedState } from '../src/agreement/agreed-state.js';
 import { Cluster } from '../src/agreement/cluster.js';
+import { Peers } from '../src/agreement/peers.js';
 import { coordinatorSchema } from '../src/config.js';
+import { BUS_CONNECTION } from '../src/connections/connections.module.js';
 import { GroupCredentials } from '../src/connections/group-credentials.js';
 import { PeerViews } from '../src/connections/peer-views.js';
-import { GroupWatch } from '../src/consumer-groups/group-watch.js';
-import { RestartWatch } from '../src/problems/restart-watch.js';
-import { ProblemInputs } from '../src/recording/problem-inputs.js';
-import { Detection } from '../src/detection/detection.js';
 import type { AtLeaderOptions } from '../src/leader/at-leader.js';
 import { LEADER_LIMITS } from '../src/leader/leader.module.js';
-import { RAFT_CONTROL } from '../src/leader/raft-control.js';
 import { ActionsModule } from '../src/actions/actions.module.js';
 import { Operators } from '../src/raft/operators.js';
 import { RaftModule } from '../src/raft/raft.module.js';
 import { keepRawBodies } from '../src/raft/raw-bodies.js';
 import { StatusModule } from '../src/status/status.module.js';
-import { Streams } from '../src/status/streams.js';
-import { Views } from '../src/status/views.js';
 import { type FakeGroup, FakeWorld } from './fake-group.js';
 import { loneCluster } from './lone-cluster.js';
 import { MemoryBus } from './memory-bus.js';
@@ -45,6 +41,7 @@ export interface FleetOptions {
 interface Behind {
   group: FakeGroup;
   cluster: Cluster;
+  agreed: AgreedState;
 }
 
 /** By node id and options. */
@@ -106,20 +103,14 @@ const delegating = <T extends object>(current: () => T): T =>
 function serve(nodeId: string, behind: Behind, options: Required<FleetOptions>): Promise<RunningService> {
   const { secret, limits, stateBytesMax } = options;
   const [group, cluster] = [delegating(() => behind.group), delegating(() => behind.cluster)];
-  const views = new Views(cluster, { pulse: () => null, next: () => null, why: () => null }, systemTimers);
-  const streams = new Streams(cluster, views, 10);
   const parts: [InjectionToken, unknown][] = [
-    [RAFT_CONTROL, group],
+    [RaftGroup, group],
     [Cluster, cluster],
-    [Views, views],
-    [ProblemInputs, new ProblemInputs()],
-    [Reports, new Reports()],
+    [AgreedState, delegating(() => behind.agreed)],
+    [Peers, { livingBeside: () => [] }],
+    [Reach, new Reach([])],
+    [BUS_CONNECTION, { ownership: WITHOUT_KAFKA }],
     [PeerViews, { problemsAt: () => Promise.resolve([]) }],
-    [Detection, { incarnation: () => null }],
-    [RestartWatch, {}],
-    [Lanes, { nodeCount: 0 }],
-    [Streams, streams],
-    [GroupWatch, { kafkas: [], view: () => ({ kafkas: [], groups: [] }) }],
     [MESSAGE_BUS, new MemoryBus()],
     [GroupCredentials, { secrets: secret === null ? [] : [secret] }],
     [Access, new Access({ tokens: () => null })],
@@ -148,10 +139,10 @@ function serve(nodeId: string, behind: Behind, options: Required<FleetOptions>):
 
 async function start(world: FakeWorld, nodeId: string, options: Required<FleetOptions>) {
   const group = world.group(nodeId);
-  const { cluster, log } = loneCluster({ nodeId });
+  const { cluster, log, agreed } = loneCluster({ nodeId });
   await cluster.propose(join);
   const key = JSON.stringify([nodeId, options]);
-  const behind = Object.assign(servers.get(key)?.behind ?? {}, { group, cluster });
+  const behind = Object.assign(servers.get(key)?.behind ?? {}, { group, cluster, agreed });
   const service = servers.get(key)?.service ?? (await serve(nodeId, behind, options));
   servers.set(key, { service, behind });
   const url = `http://127.0.0.1:${service.port}`;

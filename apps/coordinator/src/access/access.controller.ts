@@ -9,15 +9,15 @@ import { digestOf, idOfToken, SEALED_TOKENS, signatureForTokens } from '@muster/
 import { Controller, Get, Headers, Inject } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
 import { Cluster } from '../agreement/cluster.js';
+import { AuthenticatedMembers } from '../beats/authenticated-members.js';
 import type { CoordinatorConfig } from '../config.js';
 import { GroupCredentials } from '../connections/group-credentials.js';
-import { Coordinator } from '../coordinator.js';
 
 @Controller()
 export class AccessController {
   constructor(
     @Inject(SERVICE_CONFIG) private readonly config: CoordinatorConfig,
-    private readonly coordinator: Coordinator,
+    private readonly authenticated: AuthenticatedMembers,
     private readonly cluster: Cluster,
     private readonly credentials: GroupCredentials,
   ) {}
@@ -27,7 +27,7 @@ export class AccessController {
   @ApiOperation({ operationId: 'getAccess', summary: 'How callers are admitted, and which token each member sends.' })
   @ApiOkResponse({ description: 'what this coordinator has seen', standardSchema: accessReportSchema })
   access(): AccessReport {
-    const members = [...this.coordinator.authenticated.credentials].flatMap(([nodeId, authorization]) => {
+    const members = [...this.authenticated.credentials].flatMap(([nodeId, authorization]) => {
       const record = this.cluster.membership.member(nodeId)?.record;
       if (record === undefined || record.status === 'DOWN' || record.status === 'LEFT') return [];
       const token = authorization?.replace(/^Bearer /i, '');

@@ -9,14 +9,14 @@ import { type Beat, BeatDecoder, type BeatResult, type Decoded } from '@muster/c
 import { type Lane, type NewestBeat, newestBeats } from '@muster/evidence';
 import type { Refuse } from '@muster/explain';
 import type { Detection } from '../detection/detection.js';
-import type { CoordinatorMetrics } from '../metrics/metrics.js';
 import type { AuthenticatedMembers } from './authenticated-members.js';
+import type { BeatMetrics } from './beat-metrics.js';
 import type { Canary } from './canary.js';
 
 export interface BeatIntakeOptions {
   readonly detection: Pick<Detection, 'received' | 'isNewBeat' | 'incarnation' | 'size'>;
   readonly canary: Pick<Canary, 'back'>;
-  readonly metrics: Pick<CoordinatorMetrics, 'beatsReceived' | 'beatRefused'>;
+  readonly metrics: Pick<BeatMetrics, 'beatsReceived' | 'beatRefused'>;
   readonly membersMax: number;
   /** How many of the watched nodes have departed, and will give way to new ones. Default: none. */
   readonly countDispensable?: () => number;

@@ -1,6 +1,6 @@
 /** Time since our own beat came back through each heartbeat partition. For metrics; the observer keeps its own. */
 import type { Timers } from '@muster/base';
-import type { HeartbeatPartitions } from './heartbeat-partitions.js';
+import type { HeartbeatPartitions } from '../detection/heartbeat-partitions.js';
 
 export class Canary {
   private readonly startedAtMs: number;

@@ -2,7 +2,7 @@ import { BusError, encodeBeat, HEARTBEATS_TOPIC, type MessageBus } from '@muster
 import { beat } from '../../testing/beats.js';
 import { quiet } from '../../testing/lone-cluster.js';
 import { MemoryBus } from '../../testing/memory-bus.js';
-import { HeartbeatPartitions } from './heartbeat-partitions.js';
+import { HeartbeatPartitions } from '../detection/heartbeat-partitions.js';
 import { ownBeats } from './own-beats.js';
 
 const AWAY = new BusError('BUS_DOWN', true, 'away');

@@ -8,7 +8,7 @@
 import { systemTimers, type Timers, withinMsOrThrow } from '@muster/base';
 import { type Logger, type MessageBus, type OutgoingRecord } from '@muster/contracts';
 import type { BeatIntake } from './beat-intake.js';
-import type { HeartbeatPartitions } from './heartbeat-partitions.js';
+import type { HeartbeatPartitions } from '../detection/heartbeat-partitions.js';
 
 export interface OwnBeatsOptions {
   readonly bus: MessageBus;

@@ -6,6 +6,7 @@ import { randomBytes, X509Certificate } from 'node:crypto';
 import { clusterSecrets, ConfigError, type TlsFiles, tlsFilesOf, type TlsTexts } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import type { Credentials, RaftGroup } from '@muster/raft-node';
+import { coordinatorToken } from '@muster/service-host';
 import type { CoordinatorConfig } from '../config.js';
 
 /** Size of the random secret used when none is configured. Nobody can join such a coordinator's group. */
@@ -55,6 +56,12 @@ export class GroupCredentials {
   /** The configured secrets, which operators present; empty if there are none. */
   get secrets(): readonly string[] {
     return this.known();
+  }
+
+  /** The token with which this coordinator calls the others; undefined without a secret. */
+  get token(): string | undefined {
+    const [secret] = this.secrets;
+    return secret === undefined ? undefined : coordinatorToken(secret);
   }
 
   /** The credentials used with Raft peers. */

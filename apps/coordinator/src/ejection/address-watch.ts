@@ -1,11 +1,10 @@
 /** While this coordinator leads, it asks who answers at the addresses of members, and carries that into the agreed state. */
 import { type Timer, TIMERS, type Timers, withinMs } from '@muster/base';
 import { ADDRESS_PROOF_FROM, AddressProofs, PROOF_LIMIT_MS, type SingleCommand } from '@muster/membership';
-import { addressProber } from '@muster/prober';
+import { addressProber, Reach } from '@muster/prober';
 import { Inject, Injectable, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
-import { Coordinator } from '../coordinator.js';
-import type { ProofStep } from '../detection/detection.js';
+import { Detection, type ProofStep } from '../detection/detection.js';
 
 const EVERY_MS = 1000;
 /** Verdicts in one entry of the log. The others are still due in the next round. */
@@ -19,7 +18,8 @@ export class AddressWatch implements OnModuleInit, OnModuleDestroy {
   constructor(
     private readonly cluster: Cluster,
     @Inject(TIMERS) private readonly timers: Timers,
-    { detection, reach }: Coordinator,
+    detection: Detection,
+    reach: Reach,
   ) {
     this.proofs = new AddressProofs({
       agreed: () => cluster.membership,

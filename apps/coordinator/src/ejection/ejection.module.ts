@@ -6,12 +6,19 @@ import { Reports } from '@muster/reports';
 import { SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
+import { BeatsModule } from '../beats/beats.module.js';
+import { DetectionModule } from '../detection/detection.module.js';
+import { LeaderModule } from '../leader/leader.module.js';
+import { RecordingModule } from '../recording/recording.module.js';
 import { AddressWatch } from './address-watch.js';
 import { TokenWatch } from './token-watch.js';
 
 const EVERY_MS = 1000;
 
-@Module({ providers: [AddressWatch, TokenWatch] })
+@Module({
+  imports: [BeatsModule, DetectionModule, LeaderModule, RecordingModule],
+  providers: [AddressWatch, TokenWatch],
+})
 export class EjectionModule implements OnModuleInit, OnModuleDestroy {
   private timer: Timer | undefined;
   private ejection: OutlierEjection | undefined;

@@ -4,7 +4,9 @@ import { EXCLUSIONS_FROM, Reviews, type TokenEvidence, unsignedBeat } from '@mus
 import { Access } from '@muster/service-host';
 import { Inject, Injectable, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
-import { Coordinator } from '../coordinator.js';
+import { AuthenticatedMembers } from '../beats/authenticated-members.js';
+import { BeatIntake } from '../beats/beat-intake.js';
+import { Detection } from '../detection/detection.js';
 import { RAFT_CONTROL, type RaftControl } from '../leader/raft-control.js';
 
 const REVIEW_MS = 1000;
@@ -22,9 +24,10 @@ export class TokenWatch implements OnModuleInit, OnModuleDestroy {
     @Inject(TIMERS) private readonly timers: Timers,
     @Inject(RAFT_CONTROL) raft: RaftControl,
     access: Access,
-    coordinator: Coordinator,
+    authenticated: AuthenticatedMembers,
+    detection: Detection,
+    intake: BeatIntake,
   ) {
-    const { authenticated, detection, intake } = coordinator;
     const evidence: TokenEvidence = {
       areTokensRequired: () => !access.isOpen,
       isRevoked: (nodeId) => authenticated.isRevoked(nodeId),

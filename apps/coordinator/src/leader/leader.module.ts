@@ -1,6 +1,7 @@
 /** How requests reach the leader, and how fresh a read is. */
 import { TIMERS, type Timers } from '@muster/base';
 import { ClientTls } from '@muster/net';
+import { RaftGroup } from '@muster/raft-node';
 import { METRICS } from '@muster/telemetry';
 import { Module } from '@nestjs/common';
 import type { Registry } from 'prom-client';
@@ -14,6 +15,7 @@ export const LEADER_LIMITS = Symbol('LEADER_LIMITS');
 
 @Module({
   providers: [
+    { provide: RAFT_CONTROL, useExisting: RaftGroup },
     {
       provide: AtLeader,
       inject: [RAFT_CONTROL, METRICS, ClientTls, TIMERS, { token: LEADER_LIMITS, optional: true }],
@@ -32,6 +34,6 @@ export const LEADER_LIMITS = Symbol('LEADER_LIMITS');
         new Reads(raft, () => cluster.membership.index, atLeader),
     },
   ],
-  exports: [AtLeader, Reads],
+  exports: [RAFT_CONTROL, AtLeader, Reads],
 })
 export class LeaderModule {}

@@ -3,14 +3,16 @@ import { type Timer, TIMERS, type Timers } from '@muster/base';
 import { SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { observeReachedLimits } from '@muster/telemetry';
 import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
+import { ConsumerGroupsModule } from '../consumer-groups/consumer-groups.module.js';
 import { GroupWatch } from '../consumer-groups/group-watch.js';
 import { Leases } from '../leases/leases.js';
 import { LeasesModule } from '../leases/leases.module.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
+import { RecordingModule } from '../recording/recording.module.js';
 
 const ADVANCE_EVERY_MS = 1000;
 
-@Module({ imports: [LeasesModule] })
+@Module({ imports: [ConsumerGroupsModule, LeasesModule, RecordingModule] })
 export class LimitsModule implements OnModuleInit, OnModuleDestroy {
   private timer: Timer | undefined;
 

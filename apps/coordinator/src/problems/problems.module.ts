@@ -8,21 +8,35 @@ import { Module, type OnApplicationBootstrap, type OnModuleDestroy } from '@nest
 import type { CoordinatorConfig } from '../config.js';
 import { Cluster } from '../agreement/cluster.js';
 import { PeerViews } from '../connections/peer-views.js';
+import { ConsumerGroupsModule } from '../consumer-groups/consumer-groups.module.js';
 import { GroupWatch } from '../consumer-groups/group-watch.js';
 import { Detection } from '../detection/detection.js';
+import { DetectionModule } from '../detection/detection.module.js';
 import { LeaderModule } from '../leader/leader.module.js';
 import { RAFT_CONTROL, type RaftControl } from '../leader/raft-control.js';
 import { Leases } from '../leases/leases.js';
 import { LeasesModule } from '../leases/leases.module.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
+import { RecordingModule } from '../recording/recording.module.js';
 import { ProblemWatch } from './problem-watch.js';
 import { ProblemsController } from './problems.controller.js';
-import { RestartWatch } from './restart-watch.js';
+import { RestartWatch, restartWatchOf } from './restart-watch.js';
 
 @Module({
-  imports: [LeaderModule, LeasesModule],
+  imports: [ConsumerGroupsModule, DetectionModule, LeaderModule, LeasesModule, RecordingModule],
   controllers: [ProblemsController],
   providers: [
+    {
+      provide: RestartWatch,
+      inject: [SERVICE_CONFIG, SERVICE_HOST, Cluster, RAFT_CONTROL, TIMERS],
+      useFactory: (
+        config: CoordinatorConfig,
+        { nodeId }: ServiceHost,
+        cluster: Cluster,
+        raft: RaftControl,
+        timers: Timers,
+      ) => restartWatchOf({ config, nodeId, timers }, cluster, raft),
+    },
     {
       provide: ProblemWatch,
       inject: [
@@ -73,7 +87,7 @@ import { RestartWatch } from './restart-watch.js';
         }),
     },
   ],
-  exports: [ProblemWatch],
+  exports: [ProblemWatch, RestartWatch],
 })
 export class ProblemsModule implements OnApplicationBootstrap, OnModuleDestroy {
   constructor(private readonly watch: ProblemWatch) {}

@@ -18,7 +18,7 @@ import {
 import { type Change, type PublishedCommand, Publishing, type SendingTask } from '@muster/membership';
 import { PublishingLoop } from '@muster/replicated-log';
 import type { Cluster } from '../agreement/cluster.js';
-import type { CoordinatorMetrics } from '../metrics/metrics.js';
+import type { PublishingMetrics } from './publishing-metrics.js';
 
 /**
  * One call to the bus ends at these limits, so that it fits one request to Kafka. Of a call that is split, a later
@@ -40,7 +40,7 @@ export interface PublisherOptions {
   readonly cluster: Cluster;
   readonly bus: Pick<MessageBus, 'publish' | 'partitionOffsets'>;
   readonly timers: Timers;
-  readonly metrics: Pick<CoordinatorMetrics, 'changesPublished' | 'publishFailed'>;
+  readonly metrics: Pick<PublishingMetrics, 'changesPublished' | 'publishFailed'>;
   readonly logger: Logger;
 }
 

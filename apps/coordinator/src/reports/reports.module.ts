@@ -6,10 +6,13 @@ import { DispensableCount } from '@muster/membership';
 import { lastingFilesMax, openFilesMax, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
+import { BeatsModule } from '../beats/beats.module.js';
 import type { CoordinatorConfig } from '../config.js';
 import { Detection } from '../detection/detection.js';
+import { DetectionModule } from '../detection/detection.module.js';
 import { LeasesModule } from '../leases/leases.module.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
+import { RecordingModule } from '../recording/recording.module.js';
 import { ReportStore } from './report-store.js';
 import { observeCalls } from './call-metrics.js';
 import { RunIntake } from './run-intake.js';
@@ -22,7 +25,7 @@ import { observeLimits, observeWork } from './work-metrics.js';
 const FORGET_EVERY_MS = 10_000;
 
 @Module({
-  imports: [LeasesModule],
+  imports: [BeatsModule, DetectionModule, LeasesModule, RecordingModule],
   controllers: [ExitsController],
   providers: [RunIntake, PerformanceViews, ReportStore, PodWatch, ReportViews],
   exports: [PerformanceViews, ReportViews],

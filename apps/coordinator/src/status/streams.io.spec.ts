@@ -85,7 +85,7 @@ test('a watcher that is behind is spared the pulses: the next one says all that 
     views,
     10,
   );
-  closers.push(() => streams.onModuleDestroy());
+  closers.push(() => streams.close());
   const url = await serve((_, response) => {
     waiting = () => response.writableLength;
     streams.watch(response);
@@ -122,7 +122,7 @@ test.each([
   } as unknown as Views;
   const cluster = { listen: () => () => undefined, status: () => ({ term: ++term }), membership: { index: 1, size } };
   const streams = new Streams(cluster as unknown as Cluster, views, 10);
-  closers.push(() => streams.onModuleDestroy());
+  closers.push(() => streams.close());
   const text = textOf(await connect(await serve((_, response) => streams.watch(response))));
   await eventually('both are sent', text, (heard) => heard.includes(`"${of}"`) && heard.includes('"all"'));
   expect(text().includes('"none"')).toBe(of === 'none');
@@ -160,7 +160,7 @@ async function streaming(options: {
   ];
   await Promise.all(past.map((command) => cluster.propose(command)));
   const streams = new Streams(cluster, NOBODY as unknown as Views, 10);
-  closers.push(() => streams.onModuleDestroy());
+  closers.push(() => streams.close());
   const url = await serve((_, response) => streams.events(response, options.afterIndex));
   return { cluster, streams, url };
 }
@@ -297,7 +297,7 @@ test('a long snapshot shows the members as they were when it was asked for, and 
   const observations = { pulse: () => null, next: () => null, why: () => null };
   const views = new Views(cluster, observations, { nowMs: () => 0 } as never);
   const streams = new Streams(cluster, views, 10);
-  closers.push(() => streams.onModuleDestroy());
+  closers.push(() => streams.close());
   const before = structuredClone(views.status().membership);
   const url = await serve((_, response) => {
     streams.watch(response);

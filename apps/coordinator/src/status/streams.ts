@@ -13,7 +13,6 @@ import {
 } from '@muster/cluster-api';
 import type { WatchDetail } from '@muster/contracts';
 import type { Change } from '@muster/membership';
-import type { OnModuleDestroy } from '@nestjs/common';
 import type { Cluster } from '../agreement/cluster.js';
 import type { Stamp } from '../leader/reads.js';
 import { partialSnapshot } from './partial-snapshot.js';
@@ -32,7 +31,7 @@ const KEEP_ALIVE_MS = 15_000;
 /** Changes per replay batch, in whole entries. The next batch follows when the reader has drained this one. */
 const REPLAY_SLICE = 500;
 
-export class Streams implements OnModuleDestroy {
+export class Streams {
   private readonly watchers: WatchServer;
   private readonly readers = new Set<EventStream>();
   /** Readers that are still replaying past events. */
@@ -110,7 +109,7 @@ export class Streams implements OnModuleDestroy {
     void this.catchUp(stream, afterIndex);
   }
 
-  onModuleDestroy(): void {
+  close(): void {
     this.stopListening();
     clearInterval(this.keepAliveTimer);
     this.pulseTimer?.cancel();

@@ -1,18 +1,15 @@
-/** What the coordinator counts, for Prometheus: beats, lanes, published changes, and what detection found. */
+/** Counts the heartbeats that were read, and those that were refused, for Prometheus. */
 import type { Lane } from '@muster/evidence';
-import { LaneMetrics } from '@muster/lane-server';
+import { METRICS } from '@muster/telemetry';
+import { Inject, Injectable } from '@nestjs/common';
 import { Counter, type Registry } from 'prom-client';
-import { DetectionMetrics } from '../detection/detection-metrics.js';
 
-export class CoordinatorMetrics {
-  readonly detection: DetectionMetrics;
-  readonly lanes: LaneMetrics;
+@Injectable()
+export class BeatMetrics {
   private readonly received: Counter<'lane'>;
   private readonly refused: Counter<'lane' | 'reason'>;
-  private readonly published: Counter;
-  private readonly publishFailures: Counter;
 
-  constructor(registry: Registry) {
+  constructor(@Inject(METRICS) registry: Registry) {
     const registers = [registry];
     this.received = new Counter({
       name: 'cluster_heartbeats_received_total',
@@ -24,18 +21,6 @@ export class CoordinatorMetrics {
       name: 'cluster_heartbeats_rejected_total',
       help: 'Beats that were not taken, by lane and reason.',
       labelNames: ['lane', 'reason'],
-      registers,
-    });
-    this.detection = new DetectionMetrics(registry);
-    this.lanes = new LaneMetrics('coordinator', registry);
-    this.published = new Counter({
-      name: 'coordinator_changes_published_total',
-      help: 'Changes of membership that the bus acknowledged.',
-      registers,
-    });
-    this.publishFailures = new Counter({
-      name: 'coordinator_publish_failures_total',
-      help: 'Attempts to publish changes that failed; they are repeated.',
       registers,
     });
     for (const lane of ['bus', 'http', 'direct']) {
@@ -51,13 +36,5 @@ export class CoordinatorMetrics {
 
   beatRefused(lane: Exclude<Lane, 'local'>, reason: string): void {
     this.refused.inc({ lane, reason });
-  }
-
-  changesPublished(count: number): void {
-    this.published.inc(count);
-  }
-
-  publishFailed(): void {
-    this.publishFailures.inc();
   }
 }
