@@ -15,6 +15,7 @@ import { fleetHealthSchema } from './fleet-health.js';
 import { storedEventsSchema, storedLogSchema, storedLogsSchema } from './log-answers.js';
 import { memberRecordSchema } from './member.js';
 import { raftPeerSchema, raftStatusSchema } from './raft.js';
+import { exitSchema, faultDetailSchema, reasonSchema } from './reasons.js';
 import { clusterServicesSchema, serviceStatusSchema } from './service-status.js';
 import { evidenceSchema, whySchema } from './why.js';
 
@@ -31,6 +32,9 @@ const NAMED: Readonly<Record<string, z.ZodType>> = {
   MemberPart: memberPartSchema,
   Member: memberStatusViewSchema,
   MemberRecord: memberRecordSchema,
+  Reason: reasonSchema,
+  Exit: exitSchema,
+  FaultDetail: faultDetailSchema,
   Service: serviceStatusSchema,
   Services: clusterServicesSchema,
   Vitals: vitalsSchema,

@@ -1,11 +1,13 @@
 /** The brake (mass-failure protection): which silent members must not be declared dead, and why. */
 import { z } from 'zod';
 import { nodeIdSchema, zoneSchema } from './identity.js';
+import { reasonFactsField } from './reasons.js';
 
 export const brakeSchema = z.object({
   /** Null: the whole cluster. */
   zone: zoneSchema.nullable(),
   reason: z.string().max(512),
+  reasonFacts: reasonFactsField,
   /** When the brake engaged. Wall time, milliseconds since 1970. */
   sinceUnixMs: z.int().min(0),
   /**

@@ -12,6 +12,7 @@ import {
   removedMessageSchema,
 } from './cluster-status.js';
 import { memberStatusSchema } from './member.js';
+import { reasonFactsField } from './reasons.js';
 
 /**
  * The detail levels of the live view. A client that names one can resume with `Last-Event-ID`: it gets the changes
@@ -58,6 +59,7 @@ export const briefMessageSchema = z.discriminatedUnion('kind', [
     from: memberStatusSchema.nullable(),
     member: briefMemberSchema,
     update: z.string().max(512).optional(),
+    updateFacts: reasonFactsField,
   }),
   brakesMessageSchema,
   removedMessageSchema,

@@ -7,7 +7,9 @@
 import { z } from 'zod';
 import { BRAKE_STEPS, type BrakeStep, brakeSchema } from './brake.js';
 import { decode, type Decoded, encode, type Format } from './decoded.js';
-import { MEMBER_STATUSES, memberRecordSchema, type MemberStatus, memberStatusSchema } from './member.js';
+import { MEMBER_STATUSES } from './member-terms.js';
+import { memberRecordSchema, type MemberStatus, memberStatusSchema } from './member.js';
+import { reasonFactsField } from './reasons.js';
 import { serviceChangesSchema } from './service-status.js';
 
 const MEMBER_EVENT_KINDS = [...MEMBER_STATUSES.map((status) => lowerCase(status)), 'updated'] as const;
@@ -42,6 +44,10 @@ export const memberEventDataSchema = z.object({
    * reason is in the member record.
    */
   update: z.string().max(512).optional(),
+  /** The same for programs. */
+  updateFacts: reasonFactsField,
+  /** The member is removed from the cluster, and a record without a value follows in `cluster.membership`. */
+  isRemoved: z.boolean().optional(),
   /** The services whose state changed as a result. */
   services: serviceChangesSchema,
 });
@@ -63,6 +69,7 @@ export const brakeEventDataSchema = z.object({
   nodeCount: z.int().min(0),
   /** Why the brake engaged, grew or was released. */
   reason: z.string().max(512),
+  reasonFacts: reasonFactsField,
   /** Log index and term of the change. */
   index: z.int().min(1),
   term: z.int().min(1),

@@ -4,6 +4,7 @@ import { vitalsSchema } from './beat.js';
 import { BRAKE_STEPS, brakeSchema } from './brake.js';
 import { memberRecordSchema, memberStatusSchema } from './member.js';
 import { clusterIdSchema, consistencySchema } from './raft.js';
+import { reasonFactsField } from './reasons.js';
 
 /** One named share of the health score. */
 export const scoreTermSchema = z.object({
@@ -106,7 +107,14 @@ export const brakesMessageSchema = z.object({
   index: z.int(),
   term: z.int(),
   brakes: z.array(brakeSchema),
-  news: z.object({ step: z.enum(BRAKE_STEPS), zone: z.string().nullable(), reason: z.string() }).optional(),
+  news: z
+    .object({
+      step: z.enum(BRAKE_STEPS),
+      zone: z.string().nullable(),
+      reason: z.string(),
+      reasonFacts: reasonFactsField,
+    })
+    .optional(),
 });
 export const removedMessageSchema = z.object({
   kind: z.literal('removed'),
@@ -139,6 +147,7 @@ export const watchMessageSchema = z.discriminatedUnion('kind', [
     from: memberStatusSchema.nullable(),
     member: memberStatusViewSchema,
     update: z.string().max(512).optional(),
+    updateFacts: reasonFactsField,
   }),
   brakesMessageSchema,
   removedMessageSchema,

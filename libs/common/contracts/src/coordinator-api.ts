@@ -30,10 +30,6 @@ export type KnownIncarnation = z.infer<typeof knownIncarnationSchema>;
  */
 export const SPEAKS_FOR_HEADER = 'x-muster-speaks-for';
 
-/** What an operator can do to a member: `POST /cluster/members/:nodeId/<action>`. */
-export const OPERATOR_ACTIONS = ['cordon', 'uncordon', 'drain', 'evict', 'forget', 'adopt'] as const;
-export type OperatorAction = (typeof OPERATOR_ACTIONS)[number];
-
 /** The body of an operator action. Both fields are stored with the change, and shown in its explanation. */
 export const operatorRequestSchema = z.strictObject({
   reason: z.string().max(256).default(''),

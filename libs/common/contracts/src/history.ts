@@ -1,6 +1,7 @@
 /** The responses below `GET /cluster/history/` at a gateway, and below `GET /history/` at a consumer. */
 import { z } from 'zod';
 import { exclusionSchema, failingSchema, memberMarkSchema, memberStatusSchema } from './member.js';
+import { reasonFactsField } from './reasons.js';
 
 /**
  * `up`: takes requests and answers them. `down`: has failed; for a service, no member is up. `off`: not in service by
@@ -31,6 +32,7 @@ export const memberChangeSchema = z.object({
   excluded: exclusionSchema.optional(),
   /** Why it changed: the reason of the new status, or what happened beside the status. */
   reason: z.string(),
+  reasonFacts: reasonFactsField,
 });
 export type MemberChange = z.infer<typeof memberChangeSchema>;
 

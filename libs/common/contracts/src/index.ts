@@ -112,7 +112,6 @@ export {
   isLive,
   MEMBER_FORMAT,
   MEMBER_MARKS,
-  MEMBER_STATUSES,
   type Answerer,
   answererSchema,
   type Exclusion,
@@ -225,8 +224,6 @@ export {
   errorBodySchema,
   type KnownIncarnation,
   knownIncarnationSchema,
-  OPERATOR_ACTIONS,
-  type OperatorAction,
   type OperatorRequest,
   operatorRequestSchema,
   type OperatorResult,
@@ -344,6 +341,17 @@ export * from './error-counts.js';
 export * from './jobs.js';
 export * from './topic-flows.js';
 export * from './exits.js';
+export * from './member-terms.js';
+export {
+  type Exit,
+  exitSchema,
+  type FaultDetail,
+  faultDetailSchema,
+  type Reason,
+  type ReasonOf,
+  reasonSchema,
+  type Symptom,
+} from './reasons.js';
 export * from './traffic.js';
 export * from './trends.js';
 export * from './topology.js';

@@ -12,8 +12,9 @@ import {
   urlSchema,
   zoneSchema,
 } from './identity.js';
+import { MEMBER_STATUSES } from './member-terms.js';
+import { factsField, faultDetailSchema, reasonFactsField } from './reasons.js';
 
-export const MEMBER_STATUSES = ['JOINING', 'HEALTHY', 'DEGRADED', 'SUSPECT', 'DOWN', 'LEAVING', 'LEFT'] as const;
 export const memberStatusSchema = z.enum(MEMBER_STATUSES);
 export type MemberStatus = z.infer<typeof memberStatusSchema>;
 
@@ -40,6 +41,8 @@ export const failingSchema = z.object({
   cause: z.string().min(1).max(32),
   /** For people, with names and figures, as of the time of the mark: `it fails the check database: refused`. */
   detail: z.string().max(512),
+  /** The same for programs. */
+  detailFacts: factsField(faultDetailSchema),
   /** With the cause `errors`: the status from 400 to 499 with which it refuses what its peers serve. */
   refusedStatus: z.int().min(400).max(499).optional(),
   /** The member does hardly any of its job, or none. History counts it as down. */
@@ -86,6 +89,8 @@ export const memberRecordSchema = z.object({
   status: memberStatusSchema,
   /** Why the member has this status, for people: `no heartbeat for 12.0 s (phi 16.2)`. */
   reason: z.string().max(512),
+  /** The same for programs. */
+  reasonFacts: reasonFactsField,
   service: serviceSchema,
   zone: zoneSchema,
   tags: tagsSchema,

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { consumptionStateSchema } from './consumer-groups.js';
 import { memberStatusSchema } from './member.js';
+import { reasonFactsField } from './reasons.js';
 
 /** One value for each step, oldest first, with three significant digits. Null: no reading. Absent: none in any step. */
 const series = z.array(z.number().min(0).nullable()).optional();
@@ -14,8 +15,10 @@ export const trendEventSchema = z.object({
   from: memberStatusSchema.nullable(),
   to: memberStatusSchema,
   reason: z.string(),
+  reasonFacts: reasonFactsField,
   /** Describes a change other than of the status. */
   update: z.string().optional(),
+  updateFacts: reasonFactsField,
 });
 export type TrendEvent = z.infer<typeof trendEventSchema>;
 

@@ -8,6 +8,7 @@ import { checkSeenSchema } from './checked.js';
 import { incarnationSchema, nodeIdSchema, probeUrlSchema, urlSchema } from './identity.js';
 import { exclusionSchema, failingSchema, memberMarkSchema, memberStatusSchema } from './member.js';
 import { probeResultSchema } from './probe.js';
+import { reasonFactsField } from './reasons.js';
 
 /** What kind of evidence there is; see `docs/concepts/detection.md`. */
 export const EVIDENCE_CLASSES = [
@@ -77,6 +78,7 @@ export const whySchema = z.object({
   incarnation: incarnationSchema,
   status: memberStatusSchema,
   reason: z.string(),
+  reasonFacts: reasonFactsField,
   changedAtUnixMs: z.int().min(0),
   index: z.int().min(0),
   term: z.int().min(0),
@@ -94,6 +96,8 @@ export const whySchema = z.object({
   now: evidenceSchema.nullable(),
   /** Why a verdict is withheld despite the evidence (self-check, brake, damping, no leader); empty if none is. */
   withheld: z.string(),
+  /** The same for programs. `cause` is `leaderless`, `blind`, `unconfirmed`, `brake`, `damped`, `follower` or `refused`. */
+  withheldFacts: z.object({ cause: z.string(), detail: z.string() }).optional(),
   /** Why this coordinator cannot trust its own view of the member; empty if it can. */
   doubt: z.string(),
   /** As in the status. */
@@ -111,7 +115,11 @@ export const whySchema = z.object({
   }),
   brake: z.string(),
   /** Author and reason of each mark, as far as the history reaches. Absent in answers that hold only evidence. */
-  marked: z.array(z.object({ mark: memberMarkSchema, reason: z.string(), atUnixMs: z.int().min(0) })).optional(),
+  marked: z
+    .array(
+      z.object({ mark: memberMarkSchema, reason: z.string(), reasonFacts: reasonFactsField, atUnixMs: z.int().min(0) }),
+    )
+    .optional(),
   /** Only for a JOINING member: the consecutive beats required, and the earliest time of admission. */
   admission: z
     .object({ beats: z.int().min(0), notBeforeUnixMs: z.int().min(0) })
@@ -151,6 +159,7 @@ export const whySchema = z.object({
       index: z.int(),
       atUnixMs: z.int(),
       reason: z.string(),
+      reasonFacts: reasonFactsField,
       observers: z.array(nodeIdSchema),
       evidence: evidenceSchema,
     })

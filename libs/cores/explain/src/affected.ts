@@ -1,6 +1,6 @@
 /** Who suffers from the cause of a problem, and what they suffer. */
 import type { Affected, Problem } from '@muster/contracts';
-import { plain, formatNames } from './format.js';
+import { formatNames, plain } from '@muster/wording';
 
 const FORMATTED_MAX = 5;
 const NAMED_MAX = 30;

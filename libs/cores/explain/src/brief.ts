@@ -1,10 +1,10 @@
 /** A member in a list: the label of its state, and one sentence that says why. */
 import type { Failing, MemberMark, MemberStatus, MemberStatusView } from '@muster/contracts';
+import { asSentence, formatSeconds, plain, withStop } from '@muster/wording';
 import { type Cause, causeOf, KILLED_AFTER_STOP } from './cause.js';
 import { exclusionSentence } from './exclusions.js';
 import { lastWordsIn } from './last-words.js';
 import { markSentence } from './marks.js';
-import { asSentence, plain, formatSeconds, withStop } from './format.js';
 import { rewordStored } from './stored-text.js';
 import { isConsumerCheck, type Readings, formatSymptom, STUCK, type Symptom, worstSymptom } from './symptom.js';
 

@@ -1,6 +1,6 @@
 /** How the calls of a service to a target go, for the page and the command line. */
 import type { CallerFigures, CallTarget } from '@muster/contracts';
-import { formatNames, formatCount, formatNumber, formatShort } from './format.js';
+import { formatCount, formatNames, formatNumber, formatShort } from '@muster/wording';
 
 /** A connection that opens does not show that its server works. */
 export const targetStateOf = ({ state, callers }: CallTarget): CallTarget['state'] | 'unobserved' =>

@@ -3,8 +3,8 @@
  * text stays fixed and is translated for display here.
  */
 import type { EvidenceClass } from '@muster/contracts';
+import { formatDuration, plain } from '@muster/wording';
 import { hasReportedExit, withoutLastWords } from './last-words.js';
-import { plain, formatDuration } from './format.js';
 import { rewordStored } from './stored-text.js';
 
 export type Cause =

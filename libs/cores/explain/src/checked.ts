@@ -1,6 +1,6 @@
 /** Texts for checked members, where the texts about heartbeats would be untrue. */
 import type { CheckSeen, Why } from '@muster/contracts';
-import { plain, formatDuration, formatSeconds } from './format.js';
+import { formatDuration, formatSeconds, plain } from '@muster/wording';
 
 const RESULTS: Readonly<Record<NonNullable<CheckSeen['result']>, string>> = {
   passing: 'passes',

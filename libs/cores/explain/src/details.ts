@@ -1,6 +1,6 @@
 /** Formats individual facts of the evidence as sentence fragments, for detailed views. */
 import type { Evidence, Why } from '@muster/contracts';
-import { formatDuration } from './format.js';
+import { formatDuration } from '@muster/wording';
 import { rewordStored } from './stored-text.js';
 
 /** `1.00 s`: rhythms differ in the second digit. */

@@ -1,9 +1,9 @@
 /** What happened, as a line of history. */
 import type { BrakeStep, MemberStatus } from '@muster/contracts';
+import { formatZone, withStop } from '@muster/wording';
 import { causeOf, BY_OPERATOR, formatReason } from './cause.js';
 import { lastWordsIn } from './last-words.js';
 import { brakeTitle } from './many.js';
-import { formatZone, withStop } from './format.js';
 import { rewordStored } from './stored-text.js';
 
 /** A change of one member, without its name: `its process has ended`, `drained by ada: new kernel`. */

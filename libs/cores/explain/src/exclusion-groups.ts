@@ -1,7 +1,7 @@
 /** Sums up the excluded members for `muster doctor` and the page: one message for all that share a reason. */
 import type { Exclusion, MemberRecord } from '@muster/contracts';
+import { formatNames, plain } from '@muster/wording';
 import { exclusionRemedy, formatWithheld } from './exclusions.js';
-import { formatNames, plain } from './format.js';
 
 export interface ExclusionGroup {
   readonly cause: string;

@@ -1,7 +1,7 @@
 /** What is said of a member that is listed and gets nothing. */
 import type { Exclusion } from '@muster/contracts';
+import { plain, withStop } from '@muster/wording';
 import { asCommand } from './advice.js';
-import { plain, withStop } from './format.js';
 
 export const formatWithheld = ({ cause }: Exclusion): string =>
   cause === 'environment' ? 'no requests or leases' : 'no requests';

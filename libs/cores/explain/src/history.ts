@@ -1,6 +1,6 @@
 /** Formats availability and outages. */
 import type { Availability, Condition, Durations, MembersAt, Outage, ServicesHistory } from '@muster/contracts';
-import { formatCount, formatDuration, formatNames, formatNumber } from './format.js';
+import { formatCount, formatDuration, formatNames, formatNumber } from '@muster/wording';
 
 /** `99.95%`, `99.998%`. Rounded down, so that only a period without downtime is `100%`. */
 export function formatAvailability({

@@ -14,7 +14,7 @@ export {
   formatShare,
   formatShort,
   formatZone,
-} from './format.js';
+} from '@muster/wording';
 export { exclusionGroupsOf } from './exclusion-groups.js';
 export { briefly, type State, stateOf, STATES, stateWord } from './brief.js';
 export {

@@ -1,10 +1,10 @@
 /** The timeline behind a member's state: what was observed, when and by whom, up to the decision. */
 import type { Evidence, ProbeResult, Why } from '@muster/contracts';
+import { capital, formatDuration } from '@muster/wording';
 import { stateOf } from './brief.js';
 import { formatReason } from './cause.js';
 import { formatCheck } from './checked.js';
 import { happened } from './event.js';
-import { capital, formatDuration } from './format.js';
 import { isVerdictAgreed } from './why.js';
 
 export interface Step {

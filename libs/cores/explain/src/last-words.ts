@@ -1,7 +1,7 @@
 /**
  * Last words are appended to the reason of a verdict, so that older readers still recognise the reason by its prefix.
  */
-import { plain } from './format.js';
+import { plain } from '@muster/wording';
 
 const MARK = '; last words: ';
 /** The limit in `memberRecordSchema`. */

@@ -1,6 +1,6 @@
 /** Texts about leases, for the page and the command line. */
 import type { LeaseView } from '@muster/contracts';
-import { formatDuration } from './format.js';
+import { formatDuration } from '@muster/wording';
 
 export const STALE_LEASES =
   'The coordinators have no majority: this list may be out of date, and no lease is granted or renewed.';

@@ -3,7 +3,7 @@
  * problems all take their names and words from this table. To add a limit, add a row here, call `LimitLedger.refuse`
  * where it turns something away, and state its size in docs/reference/metrics.md.
  */
-import { formatNames } from './format.js';
+import { formatNames } from '@muster/wording';
 
 export interface Limit {
   /** What the limit counts. It follows "no room for more". */

@@ -3,9 +3,9 @@
  * a service.
  */
 import type { Brake, MemberStatusView } from '@muster/contracts';
+import { asSentence, formatCount, formatNumber, formatSeconds, formatZone } from '@muster/wording';
 import { briefly, type Listed, type State, stateOf, STATES, symptomOf } from './brief.js';
 import { causeOf } from './cause.js';
-import { asSentence, formatCount, formatNumber, formatSeconds, formatZone } from './format.js';
 import { formatSymptoms } from './symptom.js';
 
 export type ListedMember = Listed & Pick<MemberStatusView, 'nodeId' | 'service' | 'zone'>;

@@ -1,6 +1,6 @@
 /** Marks beside a state: who keeps requests away from a member, and why. */
 import type { MemberMark } from '@muster/contracts';
-import { plain, withStop } from './format.js';
+import { plain, withStop } from '@muster/wording';
 
 const MARK_LABELS: Readonly<Record<MemberMark, string>> = {
   draining: 'drained',

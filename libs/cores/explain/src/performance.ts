@@ -7,7 +7,7 @@ import type {
   TimePart,
   WorkFigures,
 } from '@muster/contracts';
-import { formatCount, formatNumber, formatShare, formatShort } from './format.js';
+import { formatCount, formatNumber, formatShare, formatShort } from '@muster/wording';
 
 export const PERFORMANCE_MINUTES = 15;
 

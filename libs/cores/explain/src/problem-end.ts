@@ -1,6 +1,6 @@
 /** How a closed problem has ended. */
 import type { LostWork, Problem } from '@muster/contracts';
-import { formatCount, formatSeconds } from './format.js';
+import { formatCount, formatSeconds } from '@muster/wording';
 
 /** A slowdown that lasts closes without having ended. */
 export const isAccepted = ({ timeline }: Pick<Problem, 'timeline'>): boolean => timeline?.at(-1)?.kind === 'accepted';

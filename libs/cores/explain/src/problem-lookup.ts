@@ -1,7 +1,7 @@
 /** Which problem a key leads to, and what open problems say about a service. */
 import type { Affected, ClusterProblems, MemberRecord, Problem, ServiceStatus } from '@muster/contracts';
 import { isInRotation } from '@muster/membership';
-import { plain } from './format.js';
+import { plain } from '@muster/wording';
 
 export const affectedIn = ({ affected }: Problem, key: string): Affected | undefined =>
   affected?.find((one) => one.key === key);

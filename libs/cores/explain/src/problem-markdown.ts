@@ -1,10 +1,10 @@
 /** A problem as Markdown, for a post-mortem. */
 import type { Problem } from '@muster/contracts';
+import { formatCount, formatSeconds, plain } from '@muster/wording';
 import { splitAdvice } from './advice.js';
 import { symptomTitles } from './affected.js';
 import { affectedName, affectedTree, type Branch, rootOf } from './problem-tree.js';
 import { describeLostWork, measureLastedMs } from './problem-end.js';
-import { plain, formatCount, formatSeconds } from './format.js';
 
 /** Words that GitHub and others would turn into a link or a mention, escaped or not. */
 const LINKED = /:\/\/|www\.|@|#\d/i;

@@ -1,6 +1,6 @@
 /** What is wrong with a degraded member: the worst of its readings, as a part of a sentence. */
 import type { MemberStatusView, WorstTerm } from '@muster/contracts';
-import { plain, formatShare, formatShort } from './format.js';
+import { formatShare, formatShort, plain } from '@muster/wording';
 
 export type Symptom =
   | { readonly kind: 'check'; readonly name: string; readonly detail: string }

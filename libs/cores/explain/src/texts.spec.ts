@@ -1,5 +1,3 @@
-import { formatReason } from './cause.js';
-import { brakeHappened, happened, happenedTogether } from './event.js';
 import {
   asSentence,
   formatCount,
@@ -8,7 +6,9 @@ import {
   formatSeconds,
   formatShort,
   formatZone,
-} from './format.js';
+} from '@muster/wording';
+import { formatReason } from './cause.js';
+import { brakeHappened, happened, happenedTogether } from './event.js';
 
 test.each([
   [400, '0.4 s', '0 s', '400 ms'],

@@ -1,5 +1,5 @@
 /** Time zones: which names are safe to use, and what the clocks of a zone show. */
-import { plain } from './format.js';
+import { plain } from '@muster/wording';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;

@@ -3,6 +3,7 @@
  * for the command line, which lay them out.
  */
 import type { Evidence, OperatorAction, Why } from '@muster/contracts';
+import { formatCount, formatDuration, formatNames, formatSeconds, withStop } from '@muster/wording';
 import { asCommand } from './advice.js';
 import { briefly, stateOf } from './brief.js';
 import { type Cause, causeOf, EVIDENCE_LABELS } from './cause.js';
@@ -10,7 +11,6 @@ import { checkedLines } from './checked.js';
 import { exclusionRemedy, exclusionSentence } from './exclusions.js';
 import { lastWordsIn, NO_LAST_WORDS, withoutLastWords } from './last-words.js';
 import { markSentence } from './marks.js';
-import { formatCount, formatDuration, formatNames, formatSeconds, withStop } from './format.js';
 import { rewordStored } from './stored-text.js';
 import { STUCK, WELL_FROM } from './symptom.js';
 

@@ -65,3 +65,13 @@ export function withStop(text: string): string {
 export const asSentence = (text: string): string => capital(withStop(text));
 
 export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** `12.0 s`. */
+export const formatTenths = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+
+/** The limit of a reason and of a mark's detail in the contracts. Characters. */
+const RECORD_TEXT_LENGTH_MAX = 512;
+
+/** Shortens a sentence until it fits into a record. */
+export const cutToLength = (text: string): string =>
+  text.length <= RECORD_TEXT_LENGTH_MAX ? text : `${text.slice(0, RECORD_TEXT_LENGTH_MAX - 1).toWellFormed()}…`;

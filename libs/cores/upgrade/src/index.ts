@@ -1,0 +1,4 @@
+export { readExit } from './sentences/read-exit.js';
+export { readFault } from './sentences/read-fault.js';
+export { readReason } from './sentences/read-reason.js';
+export { WORDS_OF_2_0, writeExit } from './sentences/write.js';
