@@ -64,12 +64,21 @@ function ruleOf(name, schema, type) {
   if (name in BY_HAND) return BY_HAND[name];
   if (schema.hasRuleInCode) return { holds: condition(name, schema) };
   if (schema.properties !== undefined) return { read: `${reader(capital(name), schema, type)}(${name})` };
+  if (schema.oneOf !== undefined) return { read: schema.oneOf.map((one) => readVariant(name, one, type)).join(' ?? ') };
   if (schema.type !== 'array' || schema.minItems !== undefined) return { holds: condition(name, schema) };
   const readItem =
     schema.items.type !== 'object'
       ? `(one) => (${condition('one', schema.items)} ? one : null)`
       : reader(`${capital(name)}Item`, schema.items, `${type}[number]`);
   return { read: `readList(${name}, ${schema.maxItems ?? 'Infinity'}, ${readItem})` };
+}
+
+/** An expression that gives the value if it is this variant of a union on `kind`, and otherwise null. */
+function readVariant(name, schema, type) {
+  const { const: only, enum: kinds = [only] } = schema.properties.kind;
+  const title = [name, ...kinds[0].split('-')].map(capital).join('');
+  const variant = `Extract<${type}, { kind: ${kinds.map((kind) => JSON.stringify(kind)).join(' | ')} }>`;
+  return `${reader(title, schema, variant)}(${name})`;
 }
 
 /** Adds the function that reads an object, and returns its name. */
@@ -85,10 +94,10 @@ function reader(title, { properties, required = [], hasRuleInCode }, type) {
     // A reserved word cannot name a variable.
     const name = field === 'class' ? 'className' : field;
     const binding = name === field ? name : `${field}: ${name}`;
-    const isOptional = !required.includes(field) && !('default' in schema);
+    const isOptional = !required.includes(field) && schema.default === undefined;
     const { holds, read } = ruleOf(name, schema, isOptional ? `NonNullable<${type}['${name}']>` : `${type}['${name}']`);
     const value = read === undefined ? name : `${name}Read`;
-    taken.push('default' in schema ? `${binding} = ${JSON.stringify(schema.default)}` : binding);
+    taken.push(schema.default !== undefined ? `${binding} = ${JSON.stringify(schema.default)}` : binding);
     if (read === undefined)
       checks.push(`if (${isOptional ? `${name} !== undefined && ` : ''}!(${holds})) return null;`);
     else {

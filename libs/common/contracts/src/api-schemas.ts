@@ -9,6 +9,7 @@ import { briefMemberSchema, briefMessageSchema } from './brief-watch.js';
 import { clusterEventSchema } from './cluster-event.js';
 import { clusterHistorySchema, eventPageSchema, pastEventsSchema } from './cluster-past.js';
 import { clusterStatusSchema, memberStatusViewSchema, watchMessageSchema } from './cluster-status.js';
+import { consumerVerdictSchema } from './consumer-verdict.js';
 import { errorBodySchema, operatorResultSchema } from './coordinator-api.js';
 import { coordinatorsViewSchema, coordinatorViewSchema } from './coordinators-view.js';
 import { fleetHealthSchema } from './fleet-health.js';
@@ -35,6 +36,7 @@ const NAMED: Readonly<Record<string, z.ZodType>> = {
   Reason: reasonSchema,
   Exit: exitSchema,
   FaultDetail: faultDetailSchema,
+  ConsumerVerdict: consumerVerdictSchema,
   Service: serviceStatusSchema,
   Services: clusterServicesSchema,
   Vitals: vitalsSchema,

@@ -23,7 +23,15 @@ const usual: Beat = {
   ...sampleBeat,
   vitals: {
     ...sampleBeat.vitals,
-    checks: [{ name: 'bus', ok: false, detail: 'down', critical: true }],
+    checks: [
+      {
+        name: 'bus',
+        ok: false,
+        detail: 'down',
+        critical: true,
+        verdict: { kind: 'no-codec', group: 'billing', codec: 'Snappy' },
+      },
+    ],
     unmeasured: { heartbeat: true, cpu: true, memory: false, eventLoop: true, errors: true },
   },
   results: {

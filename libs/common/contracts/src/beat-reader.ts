@@ -1124,14 +1124,187 @@ function readUnmeasured(json: unknown): NonNullable<Beat['vitals']['unmeasured']
 
 function readChecksItem(json: unknown): Beat['vitals']['checks'][number] | null {
   if (!isFields(json)) return null;
-  const { name, ok, detail, critical } = json;
+  const { name, ok, detail, critical, verdict } = json;
   if (!isText(name, 1, 64)) return null;
   if (!(typeof ok === 'boolean')) return null;
   if (detail !== undefined && !isText(detail, 0, 256)) return null;
   if (critical !== undefined && !(typeof critical === 'boolean')) return null;
+  const verdictRead =
+    verdict === undefined
+      ? undefined
+      : (readVerdictHanging(verdict) ??
+        readVerdictFailing(verdict) ??
+        readVerdictNotFetching(verdict) ??
+        readVerdictPartitionStill(verdict) ??
+        readVerdictCrashed(verdict) ??
+        readVerdictNoCodec(verdict) ??
+        readVerdictRefused(verdict));
+  if (verdictRead === null) return null;
   const result: Beat['vitals']['checks'][number] = { name, ok };
   if (detail !== undefined) result.detail = detail;
   if (critical !== undefined) result.critical = critical;
+  if (verdictRead !== undefined) result.verdict = verdictRead;
+  return result;
+}
+
+function readVerdictRefused(
+  json: unknown,
+): Extract<NonNullable<Beat['vitals']['checks'][number]['verdict']>, { kind: 'refused' }> | null {
+  if (!isFields(json)) return null;
+  const { kind, group, code, topic } = json;
+  if (!(kind === 'refused')) return null;
+  if (!isText(group, 0, 256)) return null;
+  if (!isText(code, 0, 256)) return null;
+  if (topic !== undefined && !isText(topic, 0, 256)) return null;
+  const result: Extract<NonNullable<Beat['vitals']['checks'][number]['verdict']>, { kind: 'refused' }> = {
+    kind,
+    group,
+    code,
+  };
+  if (topic !== undefined) result.topic = topic;
+  return result;
+}
+
+function readVerdictNoCodec(
+  json: unknown,
+): Extract<NonNullable<Beat['vitals']['checks'][number]['verdict']>, { kind: 'no-codec' }> | null {
+  if (!isFields(json)) return null;
+  const { kind, group, codec } = json;
+  if (!(kind === 'no-codec')) return null;
+  if (!isText(group, 0, 256)) return null;
+  if (!isText(codec, 0, 256)) return null;
+  const result: Extract<NonNullable<Beat['vitals']['checks'][number]['verdict']>, { kind: 'no-codec' }> = {
+    kind,
+    group,
+    codec,
+  };
+  return result;
+}
+
+function readVerdictCrashed(
+  json: unknown,
+): Extract<NonNullable<Beat['vitals']['checks'][number]['verdict']>, { kind: 'crashed' }> | null {
+  if (!isFields(json)) return null;
+  const { kind, group, error, record } = json;
+  if (!(kind === 'crashed')) return null;
+  if (!isText(group, 0, 256)) return null;
+  if (!isText(error, 0, 256)) return null;
+  const recordRead = record === undefined ? undefined : readRecord(record);
+  if (recordRead === null) return null;
+  const result: Extract<NonNullable<Beat['vitals']['checks'][number]['verdict']>, { kind: 'crashed' }> = {
+    kind,
+    group,
+    error,
+  };
+  if (recordRead !== undefined) result.record = recordRead;
+  return result;
+}
+
+function readRecord(
+  json: unknown,
+): NonNullable<
+  Extract<NonNullable<Beat['vitals']['checks'][number]['verdict']>, { kind: 'crashed' }>['record']
+> | null {
+  if (!isFields(json)) return null;
+  const { topic, partition, offset } = json;
+  if (!isText(topic, 0, 256)) return null;
+  if (!isWhole(partition, 0, Infinity)) return null;
+  if (!isWhole(offset, -1, Infinity)) return null;
+  const result: NonNullable<
+    Extract<NonNullable<Beat['vitals']['checks'][number]['verdict']>, { kind: 'crashed' }>['record']
+  > = { topic, partition, offset };
+  return result;
+}
+
+function readVerdictPartitionStill(
+  json: unknown,
+): Extract<
+  NonNullable<Beat['vitals']['checks'][number]['verdict']>,
+  { kind: 'partition-still' | 'partition-withheld' | 'rebalancing' }
+> | null {
+  if (!isFields(json)) return null;
+  const { kind, group, topic, partition, stillMs, waiting } = json;
+  if (!(kind === 'partition-still' || kind === 'partition-withheld' || kind === 'rebalancing')) return null;
+  if (!isText(group, 0, 256)) return null;
+  if (!isText(topic, 0, 256)) return null;
+  if (!isWhole(partition, 0, Infinity)) return null;
+  if (!isWhole(stillMs, 0, Infinity)) return null;
+  if (!isWhole(waiting, 0, Infinity)) return null;
+  const result: Extract<
+    NonNullable<Beat['vitals']['checks'][number]['verdict']>,
+    { kind: 'partition-still' | 'partition-withheld' | 'rebalancing' }
+  > = { kind, group, topic, partition, stillMs, waiting };
+  return result;
+}
+
+function readVerdictNotFetching(
+  json: unknown,
+): Extract<
+  NonNullable<Beat['vitals']['checks'][number]['verdict']>,
+  { kind: 'not-fetching' | 'not-releasing' }
+> | null {
+  if (!isFields(json)) return null;
+  const { kind, group, topic, partition, stillMs, waiting } = json;
+  if (!(kind === 'not-fetching' || kind === 'not-releasing')) return null;
+  if (!isText(group, 0, 256)) return null;
+  if (!isText(topic, 0, 256)) return null;
+  if (!isWhole(partition, 0, Infinity)) return null;
+  if (!isWhole(stillMs, 0, Infinity)) return null;
+  if (!isWhole(waiting, 0, Infinity)) return null;
+  const result: Extract<
+    NonNullable<Beat['vitals']['checks'][number]['verdict']>,
+    { kind: 'not-fetching' | 'not-releasing' }
+  > = { kind, group, topic, partition, stillMs, waiting };
+  return result;
+}
+
+function readVerdictFailing(
+  json: unknown,
+): Extract<NonNullable<Beat['vitals']['checks'][number]['verdict']>, { kind: 'failing' | 'repeating' }> | null {
+  if (!isFields(json)) return null;
+  const { kind, group, topic, partition, stillMs, waiting, offset, count, error } = json;
+  if (!(kind === 'failing' || kind === 'repeating')) return null;
+  if (!isText(group, 0, 256)) return null;
+  if (!isText(topic, 0, 256)) return null;
+  if (!isWhole(partition, 0, Infinity)) return null;
+  if (!isWhole(stillMs, 0, Infinity)) return null;
+  if (!isWhole(waiting, 0, Infinity)) return null;
+  if (!isWhole(offset, -1, Infinity)) return null;
+  if (!isWhole(count, 0, Infinity)) return null;
+  if (!isText(error, 0, 256)) return null;
+  const result: Extract<NonNullable<Beat['vitals']['checks'][number]['verdict']>, { kind: 'failing' | 'repeating' }> = {
+    kind,
+    group,
+    topic,
+    partition,
+    stillMs,
+    waiting,
+    offset,
+    count,
+    error,
+  };
+  return result;
+}
+
+function readVerdictHanging(
+  json: unknown,
+): Extract<
+  NonNullable<Beat['vitals']['checks'][number]['verdict']>,
+  { kind: 'hanging' | 'outlasting' | 'not-advancing' | 'uncommitted' }
+> | null {
+  if (!isFields(json)) return null;
+  const { kind, group, topic, partition, stillMs, waiting, offset } = json;
+  if (!(kind === 'hanging' || kind === 'outlasting' || kind === 'not-advancing' || kind === 'uncommitted')) return null;
+  if (!isText(group, 0, 256)) return null;
+  if (!isText(topic, 0, 256)) return null;
+  if (!isWhole(partition, 0, Infinity)) return null;
+  if (!isWhole(stillMs, 0, Infinity)) return null;
+  if (!isWhole(waiting, 0, Infinity)) return null;
+  if (!isWhole(offset, -1, Infinity)) return null;
+  const result: Extract<
+    NonNullable<Beat['vitals']['checks'][number]['verdict']>,
+    { kind: 'hanging' | 'outlasting' | 'not-advancing' | 'uncommitted' }
+  > = { kind, group, topic, partition, stillMs, waiting, offset };
   return result;
 }
 

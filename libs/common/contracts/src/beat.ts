@@ -7,7 +7,9 @@
 import { z } from 'zod';
 import { ASSIGNMENT_LIMITS, assignmentSchema } from './assignments.js';
 import { BACKLOGS_MAX, backlogSchema } from './backlogs.js';
+import { consumerVerdictSchema } from './consumer-verdict.js';
 import { environmentSchema } from './environment.js';
+import { factsField } from './facts.js';
 import { SHED_MAX, shedSchema } from './shed.js';
 import { errorCountsSchema } from './error-counts.js';
 import { FRAMES_LENGTH_MAX } from './exits.js';
@@ -55,6 +57,8 @@ export const checkResultSchema = z.object({
   detail: z.string().max(256).optional(),
   /** While it fails, the member gets no requests. Absent: false. */
   critical: z.boolean().optional(),
+  /** Only in the failing check `consumes:GROUP`: why that consumer is stuck. */
+  verdict: factsField(consumerVerdictSchema),
 });
 export type CheckResult = z.infer<typeof checkResultSchema>;
 

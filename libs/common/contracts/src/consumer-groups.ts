@@ -1,6 +1,8 @@
 /** The response of `GET /cluster/groups`: the progress of each consumer group. See `docs/guides/stuck-consumers.md`. */
 import { z } from 'zod';
 import { backlogSchema } from './backlogs.js';
+import { consumerVerdictSchema } from './consumer-verdict.js';
+import { factsField } from './facts.js';
 import { nodeIdSchema } from './identity.js';
 
 /** Worst first. A group has the worst state of its partitions. */
@@ -59,7 +61,11 @@ export const consumerGroupSchema = z.object({
   ...progress,
   stuckPartitions: z.int(),
   /** Only while the group is stuck: one per stalled consumer, at most 20. `nodeId` as in a partition's owner. */
-  reasons: z.array(z.object({ nodeId: z.string().nullable(), reason: z.string() })).optional(),
+  reasons: z
+    .array(
+      z.object({ nodeId: z.string().nullable(), reason: z.string(), reasonFacts: factsField(consumerVerdictSchema) }),
+    )
+    .optional(),
   /** Members of the cluster that consume in it. */
   members: z.array(z.string()),
   /** The topics of its partitions, sorted. Absent for a group known only from its members' reports. */

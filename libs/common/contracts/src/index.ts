@@ -302,6 +302,20 @@ export {
   remedyTurnSchema,
 } from './consumer-groups.js';
 export {
+  type ConsumerCrash,
+  type ConsumerVerdict,
+  consumerVerdictSchema,
+  type Standstill,
+} from './consumer-verdict.js';
+export {
+  decodeEventMessage,
+  decodeHeartbeatMessage,
+  decodeLogMessage,
+  decodeMembershipMessage,
+  type MembershipChange,
+  type TopicMessage,
+} from './topic-messages.js';
+export {
   type ClusterServices,
   clusterServicesSchema,
   SERVICE_STATES,

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { checkedSchema } from './checked.js';
 import { decode, type Decoded, encode, type Format } from './decoded.js';
+import { factsField } from './facts.js';
 import {
   incarnationSchema,
   nodeIdSchema,
@@ -13,7 +14,7 @@ import {
   zoneSchema,
 } from './identity.js';
 import { MEMBER_STATUSES } from './member-terms.js';
-import { factsField, faultDetailSchema, reasonFactsField } from './reasons.js';
+import { faultDetailSchema, reasonFactsField } from './reasons.js';
 
 export const memberStatusSchema = z.enum(MEMBER_STATUSES);
 export type MemberStatus = z.infer<typeof memberStatusSchema>;

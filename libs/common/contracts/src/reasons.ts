@@ -5,6 +5,8 @@
  */
 import { z } from 'zod';
 import { UNREACHED_WHYS } from './beat.js';
+import { consumerVerdictSchema } from './consumer-verdict.js';
+import { factsField, variant } from './facts.js';
 import { MEMBER_STATUSES, OPERATOR_ACTIONS } from './member-terms.js';
 import { handledErrorSchema, nearLimitSchema } from './traffic.js';
 
@@ -15,18 +17,6 @@ const ms = z.number().min(0);
 const share = z.number().min(0);
 /** The first three node ids. */
 const nodeIds = z.array(name).max(3);
-
-const variant = <const Kind extends string, Shape extends z.ZodRawShape = Record<never, never>>(
-  kind: Kind,
-  description: string,
-  shape: Shape = {} as Shape,
-) => z.object({ kind: z.literal(kind), ...shape }).describe(description);
-
-/**
- * A field with facts. It is absent in what release 2.0 wrote. A reader drops facts that it does not know, such as a kind
- * of a later release, and keeps the record with its sentence.
- */
-export const factsField = <Facts extends z.ZodType>(facts: Facts) => facts.optional().catch(undefined).optional();
 
 /** The last lines of standard error, redacted. */
 const output = { stderr: text.optional() };
@@ -94,7 +84,10 @@ export const faultDetailSchema = z.discriminatedUnion('kind', [
     url: text.nullable(),
     why: z.enum(UNREACHED_WHYS),
   }),
-  variant('stuck', 'Its Kafka consumer makes no progress.', { detail: text }),
+  variant('stuck', 'Its Kafka consumer makes no progress. `detail` is the text of a check that has no `verdict`.', {
+    detail: text,
+    verdict: factsField(consumerVerdictSchema),
+  }),
   variant('errors', 'A share of its work fails.', {
     share,
     count,

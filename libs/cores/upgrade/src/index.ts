@@ -2,3 +2,4 @@ export { readExit } from './sentences/read-exit.js';
 export { readFault } from './sentences/read-fault.js';
 export { readReason } from './sentences/read-reason.js';
 export { WORDS_OF_2_0, writeExit } from './sentences/write.js';
+export { groupInWordsOf2_0, upgradeBeat, upgradeGroup } from './consumers.js';

@@ -1,5 +1,6 @@
 /** Words what a member that is alive fails at, and what lowers its score. */
 import type { FaultDetail, Symptom, Unreached } from '@muster/contracts';
+import { formatVerdict } from './consumer-verdict.js';
 import { isConsumerCheck } from './facts.js';
 import { formatCount, formatNumber, formatShare, formatShort, plain } from './format.js';
 import { IT, type Subject, THEY } from './subject.js';
@@ -24,7 +25,7 @@ export function formatFault(fault: FaultDetail, subject: Subject = IT): string {
     case 'unreached':
       return `${fault.by.join(', ')} cannot connect to ${fault.url ?? 'it'}: ${CONNECT_ERRORS[fault.why]}`;
     case 'stuck':
-      return withDetail(STUCK, fault.detail);
+      return withDetail(STUCK, fault.verdict === undefined ? fault.detail : formatVerdict(fault.verdict));
     case 'errors': {
       const { windowMs, peers } = fault;
       const others = peers === undefined ? '' : `; ${formatOthers(peers.members)} ${formatShare(peers.share)}`;

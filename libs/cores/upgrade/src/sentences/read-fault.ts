@@ -1,5 +1,7 @@
 /** Reads the details of marks, and the symptoms, that releases up to 2.0 wrote. */
 import type { FaultDetail, Symptom } from '@muster/contracts';
+import { stuckFaultOf } from '@muster/wording';
+import { readConsumerVerdict } from './consumer-verdict.js';
 import { keyOf, type Pattern, readBy, readMs, readNumber, readShare } from './patterns.js';
 import { CONNECT_ERRORS, NUMBERS, SYMPTOMS } from './phrases.js';
 
@@ -8,7 +10,10 @@ const readOthers = (count = ''): number => (NUMBERS.includes(count) ? NUMBERS.in
 const FAULTS: readonly Pattern<FaultDetail>[] = [
   [/^it fails the check (.*?)(?:: (.*))?$/s, ([name = '', detail = '']) => ({ kind: 'check', name, detail })],
   [/^it has not passed its checks yet$/, () => ({ kind: 'unchecked' })],
-  [/^a consumer is stuck(?:: (.*))?$/s, ([detail = '']) => ({ kind: 'stuck', detail })],
+  [
+    /^a consumer is stuck(?:: (.*))?$/s,
+    ([detail = '']) => stuckFaultOf({ detail, verdict: readConsumerVerdict(detail) }),
+  ],
   [
     /^it (?:failed|answered) (\d+%) of ([\d,]+) (?:operations?|requests? with (\d+)) in the last (\d+ s)(?:; the other (?:(\S+) )?(\d+%))?$/,
     ([share, count, status, window, others, theirShare]) => ({

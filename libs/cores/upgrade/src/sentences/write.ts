@@ -12,6 +12,7 @@ import {
   plain,
   type Wording,
 } from '@muster/wording';
+import { writeConsumerVerdict } from './consumer-verdict.js';
 import {
   CONNECT_ERRORS,
   EVICTIONS,
@@ -131,7 +132,7 @@ function writeFault(fault: FaultDetail): string {
     case 'unreached':
       return `${fault.by.join(', ')} cannot connect to ${fault.url ?? 'it'}: ${CONNECT_ERRORS[fault.why]}`;
     case 'stuck':
-      return withDetail(STUCK, fault.detail);
+      return withDetail(STUCK, fault.verdict === undefined ? fault.detail : writeConsumerVerdict(fault.verdict));
     case 'errors': {
       const { share, count, status, windowMs, peers } = fault;
       const failed =
