@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync, gunzipSync, gzipSync } from 'node:zlib';
 import { redactStored } from '@muster/base';
 import { described, type Header, type Line, Replay } from '@muster/problems';
+import { type RecordedLine, upgradeLine } from '@muster/upgrade';
 import type { PeerAlert } from './play/latency-peer.js';
 import type { Message } from './score/messages.js';
 import type { Observed, Score } from './score/score.js';
@@ -62,7 +63,7 @@ export class Runs<Entry = Run> {
   }
 
   linesOf(name: string): Line[] {
-    return objectsIn(this.recordingOf(name)) as Line[];
+    return (objectsIn(this.recordingOf(name)) as RecordedLine[]).map(upgradeLine);
   }
 
   /** Of each heartbeat, as the line that an agent writes to a direct lane. */

@@ -2,6 +2,7 @@
  * This coordinator's copy of the agreed state: applies log entries and notifies listeners. The rules are in
  * `membership`, `problems` and `leases`. A snapshot replaces the whole state, so callers must not keep references into it.
  */
+import { redactStored } from '@muster/base';
 import { noteChange } from '@muster/cluster-api';
 import type { LeaseResult, Logger } from '@muster/contracts';
 import type { AgreedView } from '@muster/evidence';
@@ -16,7 +17,14 @@ import {
   type Outcome,
   rejectIfStale,
 } from '@muster/membership';
-import { type ProblemState, edited, EMPTY_PROBLEM_STATE } from '@muster/problems';
+import { edited, EMPTY_PROBLEM_STATE } from '@muster/problems';
+import {
+  OWN_LISTS_FROM,
+  type StoredProblemState,
+  toReleasedState,
+  upgradeProblemEdit,
+  upgradeProblemState,
+} from '@muster/upgrade';
 import type { LogEntry, StateMachine } from '@muster/replicated-log';
 import type { ChangeTraces } from './change-traces.js';
 import type { RestoreCommand, ProblemsCommand, AgreedCommand } from './commands.js';
@@ -33,7 +41,7 @@ export const PROBLEMS_FROM = 3;
 
 export interface AgreedSnapshot extends MembershipSnapshot {
   /** Absent until something is written into it. */
-  readonly problems?: ProblemState;
+  readonly problems?: StoredProblemState;
   /** Absent until a lease is asked for. */
   readonly leases?: LeasesSnapshot;
 }
@@ -77,9 +85,10 @@ export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
 
   snapshot(): AgreedSnapshot {
     const leases = this.leases.snapshot();
+    const problems = this.stateVersion < OWN_LISTS_FROM ? toReleasedState(this.problemState) : this.problemState;
     return {
       ...this.current.snapshot(),
-      ...(this.problemState === EMPTY_PROBLEM_STATE ? {} : { problems: this.problemState }),
+      ...(this.problemState === EMPTY_PROBLEM_STATE ? {} : { problems }),
       ...(leases && { leases }),
     };
   }
@@ -88,7 +97,7 @@ export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
   restore(state: unknown): void {
     const before = this.current;
     this.become(state as AgreedSnapshot);
-    this.problemState = (state as AgreedSnapshot).problems ?? EMPTY_PROBLEM_STATE;
+    this.problemState = upgradeProblemState((state as AgreedSnapshot).problems ?? EMPTY_PROBLEM_STATE, redactStored);
     this.leases.replace((state as AgreedSnapshot).leases);
     for (const ofEntry of Map.groupBy(missedBetween(before, this.current), ({ index }) => index).values())
       this.emit(ofEntry);
@@ -120,7 +129,8 @@ export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
   }
 
   private edit({ edits }: ProblemsCommand): Outcome {
-    this.problemState = edited(this.problemState, edits);
+    const upgraded = edits.map((edit) => upgradeProblemEdit(edit, redactStored));
+    this.problemState = edited(this.problemState, upgraded);
     return { kind: 'noted' };
   }
 

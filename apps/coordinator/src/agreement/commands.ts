@@ -1,7 +1,7 @@
 /** What the coordinators agree on. */
 import type { LeasesCommand, SavedLeases } from '@muster/leases';
 import type { Command, MembershipSnapshot } from '@muster/membership';
-import type { ProblemEdit } from '@muster/problems';
+import type { StoredProblemEdit } from '@muster/upgrade';
 
 /** What a backup holds. */
 export interface SavedAgreement extends MembershipSnapshot {
@@ -21,7 +21,7 @@ export interface RestoreCommand {
 export interface ProblemsCommand {
   readonly kind: 'problems';
   readonly term: number;
-  readonly edits: readonly ProblemEdit[];
+  readonly edits: readonly StoredProblemEdit[];
 }
 
 export type AgreedCommand = Command | RestoreCommand | ProblemsCommand | LeasesCommand;

@@ -1,5 +1,6 @@
 /** Where the problem state is stored. */
 import { type ProblemState, type ProblemEdit, edited, EMPTY_PROBLEM_STATE } from '@muster/problems';
+import { OWN_LISTS_FROM, toReleasedEdit } from '@muster/upgrade';
 import type { Cluster } from '../agreement/cluster.js';
 
 export interface ProblemStore {
@@ -32,7 +33,9 @@ export class AgreedProblemStore implements ProblemStore {
 
   async write(edits: readonly ProblemEdit[], onDoubt?: () => void): Promise<boolean> {
     if (!this.cluster.hasProblemState) return this.local.write(edits);
-    const proposed = await this.cluster.propose({ kind: 'problems', term: this.cluster.leaderState().term, edits });
+    const written = this.cluster.stateVersion < OWN_LISTS_FROM ? edits.map(toReleasedEdit) : edits;
+    const { term } = this.cluster.leaderState();
+    const proposed = await this.cluster.propose({ kind: 'problems', term, edits: written });
     if ('code' in proposed && proposed.code === 'unknown') onDoubt?.();
     return proposed.kind === 'applied' && proposed.outcome.kind === 'noted';
   }

@@ -1,7 +1,6 @@
 /** Keeps one problem state up to date with the findings. */
-import { redactStored } from '@muster/base';
-import type { Logger, Problem } from '@muster/contracts';
-import { type ProblemState, type ProblemEdit, erasure, redacted, type StepState, withPresent } from '@muster/problems';
+import type { Logger } from '@muster/contracts';
+import { type ProblemState, type ProblemEdit, erasure, type StepState, withPresent } from '@muster/problems';
 import { AppError } from '@muster/service-host';
 import type { ProblemStore } from './problem-store.js';
 
@@ -13,7 +12,6 @@ export interface ProblemTrackerOptions {
 
 export class ProblemTracker {
   private isWriting = false;
-  private readonly redactions = new WeakMap<Problem, Problem>();
 
   constructor(private readonly options: ProblemTrackerOptions) {}
 
@@ -21,15 +19,9 @@ export class ProblemTracker {
     return this.options.stepState.omitted.length;
   }
 
-  /** Redacted, because release 1.1.0 stored private values. Everything that is shown or sent comes from here. */
+  /** The state with each open problem as it is now. */
   get state(): ProblemState {
-    const state = withPresent(this.options.store.state, this.options.stepState.present);
-    const shown = (problem: Problem): Problem => {
-      const result = this.redactions.get(problem) ?? redacted(problem, redactStored);
-      this.redactions.set(problem, result);
-      return result;
-    };
-    return { ...state, open: state.open.map(shown), closed: state.closed.map(shown) };
+    return withPresent(this.options.store.state, this.options.stepState.present);
   }
 
   get stored(): ProblemState {

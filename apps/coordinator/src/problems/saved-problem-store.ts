@@ -5,7 +5,8 @@
 import { join } from 'node:path';
 import { messageOf, withinMs } from '@muster/base';
 import { type Logger, problemSchema, severitySchema } from '@muster/contracts';
-import type { ProblemEdit, ProblemState } from '@muster/problems';
+import { type ProblemEdit, type ProblemState } from '@muster/problems';
+import { type ReleasedProblemState, toReleasedState, upgradeProblemState } from '@muster/upgrade';
 import { z } from 'zod';
 import { JsonLinesFile } from '../reports/json-lines-file.js';
 import { LocalProblemStore } from './problem-store.js';
@@ -27,7 +28,7 @@ const stateSchema = z.object({
   mutes: z.tuple([]),
   told: z.array(entrySchema),
 });
-const FILE = new JsonLinesFile<ProblemState>({ kind: 'muster-problems', format: 1 }, stateSchema);
+const FILE = new JsonLinesFile<ReleasedProblemState>({ kind: 'muster-problems', format: 1 }, stateSchema);
 
 export class SavedProblemStore extends LocalProblemStore {
   private readonly path: string;
@@ -44,7 +45,8 @@ export class SavedProblemStore extends LocalProblemStore {
   /** To be called before the first write. */
   async restore(): Promise<void> {
     const reading = FILE.read(this.path).catch(this.warning('could not be read'));
-    this.state = (await withinMs(reading, RESTORE_MS_MAX))?.[0] ?? this.state;
+    const saved = (await withinMs(reading, RESTORE_MS_MAX))?.[0];
+    if (saved !== undefined) this.state = upgradeProblemState(saved);
   }
 
   override async write(edits: readonly ProblemEdit[]): Promise<boolean> {
@@ -58,7 +60,7 @@ export class SavedProblemStore extends LocalProblemStore {
     let saved: ProblemState;
     do {
       saved = this.state;
-      await FILE.write(this.path, [saved]).catch(this.warning('could not be saved'));
+      await FILE.write(this.path, [toReleasedState(saved)]).catch(this.warning('could not be saved'));
     } while (saved !== this.state);
     this.saving = null;
   }

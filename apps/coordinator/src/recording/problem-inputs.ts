@@ -5,6 +5,7 @@ import { redactStored } from '@muster/base';
 import { type Codec, PerformanceHistory, TimeSeries } from '@muster/charts';
 import type { RecordingPage } from '@muster/contracts';
 import { type Input, type ProblemEdit, Recorder, RECORDING_FORMAT, step, StepState } from '@muster/problems';
+import { toRecordedTick } from '@muster/upgrade';
 
 export interface PageQuery {
   readonly fromMs: number;
@@ -20,10 +21,12 @@ const DEFLATE: Codec = {
   decompress: (bytes) => inflateRawSync(bytes).toString(),
 };
 
+const createRecorder = (): Recorder => new Recorder(gzipSync, redactStored, undefined, toRecordedTick);
+
 export class ProblemInputs {
   readonly state = new StepState(redactStored);
   readonly history = new PerformanceHistory(new TimeSeries(DEFLATE));
-  private recorder = new Recorder(gzipSync, redactStored);
+  private recorder = createRecorder();
   private recorderId = randomUUID();
 
   take(input: Input): readonly ProblemEdit[] {
@@ -34,7 +37,7 @@ export class ProblemInputs {
 
   eraseRecording(): void {
     this.history.eraseTexts();
-    [this.recorder, this.recorderId] = [new Recorder(gzipSync, redactStored), randomUUID()];
+    [this.recorder, this.recorderId] = [createRecorder(), randomUUID()];
   }
 
   page({ fromMs, untilMs, after }: PageQuery): Omit<RecordingPage, 'settings'> {

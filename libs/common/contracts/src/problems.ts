@@ -108,7 +108,7 @@ export const problemSymptomSchema = z.object({
    * An error that several routes share has the id of one of them.
    */
   id: z.string(),
-  /** The id by which release 1.3 knows it, which depends on the line of the error. Absent: the same as `id`. */
+  /** Opaque. A second id, which depends on the line of the error and not on its route. Absent: the same as `id`. */
   legacyId: z.string().optional(),
   /** `shop fails GET /checkout`. Contains names, but no other text supplied by members. */
   title: z.string(),
@@ -166,6 +166,8 @@ export const problemSchema = z.object({
   lostWork: lostWorkSchema.optional(),
   /** How long a closed problem lasted, without the time that Muster took to see its end. Absent: not known. */
   lastedMs: z.int().min(0).optional(),
+  /** When the trouble was last seen: the end of `lastedMs`. Absent: not known. */
+  endedAtUnixMs: z.int().min(0).optional(),
   /** Only with the kind `back`: the title that it had at its worst. */
   earlier: z.string().optional(),
   /** The key of the larger problem in which it was merged. */

@@ -1,12 +1,16 @@
 export {
   type ProblemState,
   type ProblemEdit,
+  type Erasure,
+  type Extent,
+  type HistoryPage,
+  type NotificationLogEntry,
+  type StoredSilence,
   edited,
   EMPTY_PROBLEM_STATE,
   muteOf,
   MUTES_MAX,
   OPEN_MAX,
-  plainMutes,
 } from './state/problem-state.js';
 export { GRACE_MS_DEFAULT, problemsOfView } from './step/of-view.js';
 export { logName } from './state/log-name.js';
@@ -32,7 +36,7 @@ export { type Attempt, ReceiverLog } from './notify/receiver-log.js';
 export { Recipients } from './notify/recipients.js';
 export { type Input, step, StepState, takeFindings, type Tick, withMeasuringTimes } from './step/step.js';
 export { MemoryLeader, type Message } from './step/memory-leader.js';
-export { type Header, type Line, RECORDING_FORMAT } from './recording/lines.js';
+export { type Header, type Line, RECORDING_FORMAT, type TickLine } from './recording/lines.js';
 export { Recorder } from './recording/recorder.js';
 export { described, Replay, type ReplayResult } from './recording/replay.js';
 export { withoutTexts } from './recording/without-texts.js';
@@ -46,3 +50,5 @@ export { aliasesOf } from './topology/identities.js';
 export { resolveProblem } from './state/resolution.js';
 export { LIMIT_KEY_PREFIX } from './symptoms/of-limits.js';
 export type { Restart } from './input/facts.js';
+export { rankSeverity } from './severity/severity.js';
+export type { TrackedProblem } from './state/conditions.js';

@@ -168,10 +168,9 @@ test.each([
 describe('a problem that a release up to 1.2 has sent as a warning', () => {
   beforeEach(() => {
     report([EXPORT], 100);
-    const told = world.state.told.map(({ extent, verdict: _verdict, ...entry }) => ({
+    const told = world.state.told.map(({ extent: _extent, verdict: _verdict, ...entry }) => ({
       ...entry,
       severity: 'warning' as const,
-      extent: { ...extent!, symptoms: undefined, faults: [] },
     }));
     const open = world.state.open.map(({ impact: _impact, symptoms: _symptoms, ...problem }) => ({
       ...problem,

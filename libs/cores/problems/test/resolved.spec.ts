@@ -6,7 +6,6 @@
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
 import type { TrackedProblem } from '../src/state/conditions.js';
 import { isRepetition } from '../src/silences/recurring.js';
-import { listSilences } from '../src/state/stored-silences.js';
 import { AnsweringWorld } from '../testing/answering-world.js';
 import { CRASH, World } from '../testing/world.js';
 
@@ -99,7 +98,7 @@ describe('a warning that was resolved', () => {
     shop.nowUnixMs += DAY_MS;
     shop.serve(15, [failRoute('GET /a')]);
     const problem = { ...shop.open[0]!, ...fields };
-    expect(isRepetition(problem, listSilences(shop.state)[0]!, shop.state, shop.nowUnixMs)).toBe(isSilenced);
+    expect(isRepetition(problem, shop.state.silences[0]!, shop.state, shop.nowUnixMs)).toBe(isSilenced);
   });
 });
 

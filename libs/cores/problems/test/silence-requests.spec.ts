@@ -5,7 +5,7 @@
  */
 import type { MuteResult, SilenceRequest, SilenceResult } from '@muster/contracts';
 import { changeMute, edited, endSilence, listedSilences } from '../src/index.js';
-import { putSilence } from '../src/state/stored-silences.js';
+import { putSilence } from '../src/state/problem-state.js';
 import { type Call, failures, NetworkedWorld } from '../testing/networked-world.js';
 import { CRASH } from '../testing/world.js';
 
@@ -69,10 +69,10 @@ describe('two maintenances of one key', () => {
     expect(silence(SHORT).coveredUntilUnixMs).toBe(world.nowUnixMs + 3 * MINUTE_MS);
   });
 
-  test('two maintenances on one schedule are merged only if they have the same length, also if release 1.3 has stored the first', () => {
+  test('two maintenances on one schedule are merged only if they have the same length, whatever the id of the first', () => {
     const nightly = { ...LONG, schedule: { time: '02:30', timeZone: 'UTC' } };
     const stored = { ...silence(nightly).silence, id: 'older' };
-    world.state = edited({ ...world.state, mutes: [] }, [putSilence(stored)]);
+    world.state = edited({ ...world.state, silences: [] }, [putSilence(stored)]);
     expect(silence(nightly).silence.id).toBe('older');
     expect(silence({ ...nightly, forMs: MINUTE_MS }).overlapping).toEqual([stored]);
   });

@@ -3,7 +3,7 @@
  *
  * @slow
  */
-import type { CallReport, Mute, RouteReport, SilenceRequest, SilenceResult } from '@muster/contracts';
+import type { CallReport, RouteReport, SilenceRequest, SilenceResult } from '@muster/contracts';
 import {
   alertsBody,
   edited,
@@ -203,11 +203,9 @@ describe('an expected symptom', () => {
     expect([changes(), kinds()]).toEqual([[REMINDER], ['recurring']]);
   });
 
-  test('an expected symptom is no mute, neither in the list nor to an older release, which goes by key and expiry', () => {
-    expect(listed(world.state, world.nowUnixMs).mutes).toEqual([]);
-    expect(world.state.mutes).toHaveLength(3);
-    for (const { key, untilUnixMs } of world.state.mutes as Mute[])
-      expect([key, untilUnixMs]).toEqual([expect.stringMatching(/^(silence|history)\//), undefined]);
+  test('an expected symptom is no mute', () => {
+    expect([listed(world.state, world.nowUnixMs).mutes, world.state.mutes]).toEqual([[], []]);
+    expect([world.state.silences.length, world.state.history.length]).toEqual([2, 1]);
   });
 
   test('an expected symptom loses its path in an erasure, as the history does', () => {

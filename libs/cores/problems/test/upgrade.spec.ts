@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import type { StoredBaselines } from '@muster/reports';
-import type { ProblemState } from '../src/state/problem-state.js';
+import { EMPTY_PROBLEM_STATE, type ProblemState } from '../src/state/problem-state.js';
 import { LASTING_FAULTS, playUntilUpgrade } from '../testing/lasting-faults.js';
 import type { World } from '../testing/world.js';
 
@@ -16,7 +16,7 @@ type Name = keyof typeof LASTING_FAULTS;
 interface Stored {
   readonly nowUnixMs: number;
   readonly sent: readonly string[];
-  readonly state: ProblemState;
+  readonly state: Pick<ProblemState, 'open' | 'closed' | 'mutes' | 'told'>;
   readonly baselines: readonly StoredBaselines[];
 }
 
@@ -29,11 +29,13 @@ function readStored(name: Name, commit: string): Stored {
   const text = readFileSync(new URL(`../testdata/open-in-${commit}.json`, import.meta.url), 'utf8');
   return (JSON.parse(text) as Record<Name, Stored>)[name];
 }
-const listOpen = ({ open }: ProblemState) => open.map(({ key, openedAtUnixMs }) => ({ key, openedAtUnixMs }));
+const listOpen = ({ open }: Pick<ProblemState, 'open'>) =>
+  open.map(({ key, openedAtUnixMs }) => ({ key, openedAtUnixMs }));
 
 function expectQuietTakeover(world: World, { state, sent }: Stored): void {
   expect(sent.filter((message) => message.startsWith('opened'))).toEqual([`opened ${state.open[0]?.key}`]);
-  world.state = state;
+  expect(state.mutes).toEqual([]);
+  world.state = { ...EMPTY_PROBLEM_STATE, ...state };
   world.messages.length = 0;
   world.elect();
   world.run(60);

@@ -3,3 +3,12 @@ export { readFault } from './sentences/read-fault.js';
 export { readReason } from './sentences/read-reason.js';
 export { WORDS_OF_2_0, writeExit } from './sentences/write.js';
 export { groupInWordsOf2_0, upgradeBeat, upgradeGroup } from './consumers.js';
+export { upgradeProblemEdit, upgradeProblemState } from './problems/read.js';
+export {
+  OWN_LISTS_FROM,
+  type ReleasedProblemState,
+  type StoredProblemEdit,
+  type StoredProblemState,
+} from './problems/released-shapes.js';
+export { toReleasedEdit, toReleasedState } from './problems/write.js';
+export { type RecordedLine, toRecordedTick, upgradeLine } from './recordings.js';

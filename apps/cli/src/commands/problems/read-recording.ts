@@ -6,6 +6,7 @@ import { jsonIn, messageOf, redactStored } from '@muster/base';
 import { beatSchema, exitReportSchema, runReportSchema, recordingPageSchema } from '@muster/contracts';
 import { plain } from '@muster/explain';
 import { type Header, type Line, RECORDING_FORMAT, Replay, type ReplayResult } from '@muster/problems';
+import { upgradeLine } from '@muster/upgrade';
 import { CliError, EXIT } from '../../exit-codes.js';
 
 /** A checkpoint of 10,000 members has about 5 million characters. */
@@ -29,7 +30,7 @@ export async function replayRecording(
       const line = Object(jsonIn(text)) as Line;
       if (replay === undefined) replay = new Replay(headerIn(line, refusal), redactStored, isExplaining);
       else if (hasEnded || !isValid(line)) throw refusal(`is damaged at line ${number}${fieldFaultOf(line)}`);
-      else replay.take(line);
+      else replay.take(upgradeLine(line));
       hasEnded = line.kind === 'end';
     }
     if (replay === undefined) throw refusal('is empty');

@@ -116,9 +116,6 @@ export const isCauseNamedAfter = ({ cause }: Pick<Problem, 'cause'>, place: stri
 export const readErrorClass = ({ error = '' }: Pick<Failures, 'error'>): string =>
   /^\*?[\w$]+(?:\.[\w$]+)*(?=:|$)/.exec(error)?.[0] ?? '';
 
-/** True if the text that release 1.3 has stored about an affected service says that the service has crashed. */
-export const readsAsCrashed = ({ effect }: { readonly effect: string }): boolean => effect.includes('crashed');
-
 /** A wrapper reports the requests that reach its program's port, and end no span, as failures of this route. */
 export const UNFINISHED_REQUESTS = 'work without a span';
 

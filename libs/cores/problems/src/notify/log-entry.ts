@@ -69,7 +69,6 @@ export function computeExtent(
   audience: readonly Affected[],
 ): Extent {
   const sentExtent = lastSent?.extent;
-  const { adoptedSeverity: _adoptedSeverity, ...carriedOver } = sentExtent ?? {};
   const isImprovement = decision === 'improvement';
   const currentSize = measureSize(problem);
   const size = isImprovement || sentExtent === undefined ? currentSize : combineSizes(currentSize, sentExtent);
@@ -78,7 +77,7 @@ export function computeExtent(
   const affected = forgetsAffected ? {} : { ...sentExtent?.affected };
   for (const { key, severity } of audience)
     if (rankSeverity(severity) >= rankSeverity(affected[key])) affected[key] = severity ?? 'none';
-  return addDiagnosisToExtent({ ...carriedOver, ...size, affected }, problem);
+  return addDiagnosisToExtent({ ...sentExtent, ...size, affected }, problem);
 }
 
 /**
@@ -135,8 +134,8 @@ export const identityOf = (notifications: readonly ProblemNotification[]): strin
 
 function listIdentifyingParts(notification: ProblemNotification): unknown[] {
   const { change, problem, lastSent, decision } = notification;
-  // An ordinary notification has none of these optional parts, so that its identity stays the
-  // same as in older releases.
+  // An ordinary notification has none of these optional parts, and they must stay optional: a leader of the release
+  // before must compute the same identity.
   const optionalParts = [
     problem.acknowledged?.createdAtUnixMs,
     findRelapseTime(problem),

@@ -1,7 +1,7 @@
 /** @slow */
 import fc from 'fast-check';
 import { CRASH, T0, World } from '../../testing/world.js';
-import { edited, OPEN_MAX, plainMutes } from '../state/problem-state.js';
+import { edited, OPEN_MAX } from '../state/problem-state.js';
 import { identityOf } from './log-entry.js';
 
 function fleet(): World {
@@ -44,7 +44,7 @@ test('a muted problem is listed but not sent until the mute ends, and the closin
   world.set(['a-1', 'a-2'], 'HEALTHY');
   world.run(200);
   expect(world.sent).toEqual(['opened service/a', 'closed service/a', 'opened service/b']);
-  expect(plainMutes(world.state)).toEqual([]);
+  expect(world.state.mutes).toEqual([]);
 });
 
 test('open problems share one reminder every four hours, each with an identity of its own', () => {

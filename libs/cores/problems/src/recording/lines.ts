@@ -32,7 +32,9 @@ export interface Header {
  * line that holds all facts and the stored problem state, so that a replay can begin there.
  */
 export interface TickLine extends Pick<Tick, 'kind' | 'nowMs' | 'nowUnixMs'> {
-  readonly facts: Partial<Omit<Tick['facts'], 'members'>> & Partial<Pick<ProblemState, 'mutes'>>;
+  readonly facts: Partial<Omit<Tick['facts'], 'members'>> & {
+    readonly silencing?: Pick<ProblemState, 'mutes' | 'silences'>;
+  };
   readonly memberCount: number;
   /** The members that have changed, each paired with its index in the full list of members. */
   readonly members: readonly (readonly [number, Watched])[];

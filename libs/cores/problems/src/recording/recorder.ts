@@ -6,7 +6,7 @@
 import type { Beat } from '@muster/contracts';
 import type { ProblemEdit } from '../state/problem-state.js';
 import type { Input, StepState } from '../step/step.js';
-import type { Line } from './lines.js';
+import type { TickLine } from './lines.js';
 import { TickEncoder } from './tick-encoder.js';
 
 /** A compressed run of consecutive lines of a recording. */
@@ -77,6 +77,8 @@ export class Recorder {
     private readonly compress: (text: string) => Uint8Array,
     private readonly redact: StepState['redact'],
     private readonly limits = RECORDER_LIMITS,
+    /** Gives a tick the shape in which it is written. */
+    private readonly shapeTick = (line: TickLine): object => line,
   ) {
     this.tickEncoder = new TickEncoder(redact);
   }
@@ -88,7 +90,7 @@ export class Recorder {
     // After an election, the next tick is recorded in full, because another leader may
     // have changed the stored problems.
     if (input.kind === 'election') this.tickEncoder = new TickEncoder(this.redact);
-    this.append(input.kind === 'tick' ? this.tickEncoder.encode(input, edits) : input);
+    this.append(input.kind === 'tick' ? this.shapeTick(this.tickEncoder.encode(input, edits)) : input);
   }
 
   /**
@@ -162,7 +164,7 @@ export class Recorder {
       this.lifecycleLength -= lifecycleLines.shift()?.text.length ?? 0;
   }
 
-  private append(line: Line): string {
+  private append(line: object): string {
     const text = `${JSON.stringify(line)}\n`;
     this.openChunk.text += text;
     if (this.openChunk.text.length >= CHUNK_LENGTH) this.beginChunk(false);

@@ -139,11 +139,11 @@ export class Replay {
   private applyChanges(line: TickLine): Tick['facts'] {
     const { leader, members } = this;
     this.facts = { ...this.facts, ...line.facts };
-    const { mutes = [], ...facts } = this.facts;
+    const { silencing, ...facts } = this.facts;
     for (const [index, member] of line.members) members[Math.min(index, members.length)] = member;
     members.splice(line.memberCount);
     const recordedState = this.needsStoredState ? line.stored : undefined;
-    leader.state = { ...(recordedState ?? leader.state), mutes };
+    leader.state = { ...(recordedState ?? leader.state), ...silencing };
     this.needsStoredState = false;
     return { ...facts, members } as Tick['facts'];
   }

@@ -1,7 +1,6 @@
 /** Turns each tick into a line of a recording that holds only what has changed since the previous tick. */
 import type { Watched } from '../input/facts.js';
-import type { ProblemEdit, ProblemState } from '../state/problem-state.js';
-import { redacted } from '../state/quoted-texts.js';
+import type { ProblemEdit } from '../state/problem-state.js';
 import type { StepState, Tick } from '../step/step.js';
 import { summarizeEdits, type TickLine } from './lines.js';
 
@@ -19,15 +18,15 @@ export class TickEncoder {
     const { members, ...otherFacts } = facts;
     const isCheckpoint = this.lastMembers === undefined;
     // The history of closed problems is not recorded, because no result of the diagnosis depends on it.
-    const mutes = stored.mutes.filter((entry) => !('past' in entry));
+    const recorded = { ...stored, history: [], erasures: [] };
     return {
       kind,
       nowMs,
       nowUnixMs,
-      facts: this.takeChangedFacts({ ...otherFacts, mutes }),
+      facts: this.takeChangedFacts({ ...otherFacts, silencing: { mutes: stored.mutes, silences: stored.silences } }),
       memberCount: members.length,
       members: this.takeChangedMembers(members),
-      ...(isCheckpoint && { stored: this.redactProblems({ ...stored, mutes }) }),
+      ...(isCheckpoint && { stored: recorded }),
       verdicts: summarizeEdits(edits),
     };
   }
@@ -49,12 +48,6 @@ export class TickEncoder {
       if (isUnchanged(member, lastMembers?.[index])) return [];
       return [[index, { ...member, reason: this.redact(member.reason) }] as const];
     });
-  }
-
-  /** Redacts the stored problems before they are recorded, because release 1.1.0 stored private values in problems. */
-  private redactProblems(stored: ProblemState): ProblemState {
-    const redactAll = (problems: ProblemState['open']) => problems.map((problem) => redacted(problem, this.redact));
-    return { ...stored, open: redactAll(stored.open), closed: redactAll(stored.closed) };
   }
 }
 

@@ -12,7 +12,7 @@ import { buildLogEntry } from '../notify/log-entry.js';
 import { computeLastingShare, isRepairCondition } from '../state/conditions.js';
 import { type LastSent, readLastSent } from '../state/last-sent.js';
 import type { NotificationLogEntry, StoredSilence } from '../state/problem-state.js';
-import { addRoutes, readSymptom } from '../state/symptom-ids.js';
+import { addRoutes } from '../state/symptom-ids.js';
 import { buildVerdict, type Verdict } from '../state/verdict.js';
 
 /**
@@ -45,8 +45,8 @@ export function buildBaseline(problem: Problem, sent?: NotificationLogEntry): No
 
 /** True if an error that was marked as expected now also occurs on a route that the silence does not cover. */
 export function hasSpread({ symptoms = [] }: Problem, silence: StoredSilence): boolean {
-  const symptom = readSymptom(silence);
-  return silence.kind === 'expected' && symptom !== undefined && addRoutes(symptom, symptoms) !== symptom;
+  const { kind, symptom } = silence;
+  return kind === 'expected' && symptom !== undefined && addRoutes(symptom, symptoms) !== symptom;
 }
 
 /** True if the problem has become clearly worse than it was when the silence began. */

@@ -7,8 +7,7 @@ import { hasKey } from '@muster/explain';
 import { extractKeyName } from '../input/facts.js';
 import { isPage } from '../severity/severity.js';
 import { isSameProblem, type ProblemState, type StoredSilence } from '../state/problem-state.js';
-import { listSilences } from '../state/stored-silences.js';
-import { isSameSymptom, readSymptom } from '../state/symptom-ids.js';
+import { isSameSymptom } from '../state/symptom-ids.js';
 import { isConnectionTo } from '../verdict/suspects.js';
 import { SYMPTOMS_MAX } from '../input/limits.js';
 import { hasOutgrown, listSilenceableSymptoms } from './baseline.js';
@@ -61,14 +60,14 @@ const buildNote = ({ id, kind, by, reason, createdAtUnixMs }: Silence): SilenceN
 });
 
 export const findAcknowledgement = (problem: Problem, state: ProblemState): StoredSilence | undefined =>
-  listSilences(state).find(
+  state.silences.find(
     ({ kind, baseline }) => kind === 'acknowledged' && baseline !== undefined && isSameProblem(baseline, problem),
   );
 
 export const hasExpired = ({ untilUnixMs = Infinity }: Silence, nowUnixMs: number): boolean => untilUnixMs <= nowUnixMs;
 
 export const listUnexpiredSilences = (state: ProblemState, nowUnixMs: number): StoredSilence[] =>
-  listSilences(state).filter((silence) => !hasExpired(silence, nowUnixMs));
+  state.silences.filter((silence) => !hasExpired(silence, nowUnixMs));
 
 /**
  * Lists the silences that keep the problem from being sent: maintenances, patterns of hosts,
@@ -94,7 +93,7 @@ export function listApplyingSilences(problem: Problem, state: ProblemState, nowU
 
 /** Lists the maintenances that are under way and cover the problem. The maintenance that ends last comes first. */
 export const listMaintenances = (problem: Problem, state: ProblemState, nowUnixMs: number): StoredSilence[] =>
-  listSilences(state)
+  state.silences
     .filter((silence) => isUnderWay(silence, nowUnixMs))
     .filter((silence) => isCausedBy(problem, silence) || isSameServerUnderOtherName(silence, problem, state))
     .sort((a, b) => (b.window?.untilUnixMs ?? 0) - (a.window?.untilUnixMs ?? 0));
@@ -114,7 +113,7 @@ export function listSilencesIfAllCovered(
   // A problem with a full list of symptoms is never covered, because it may have further symptoms that are not listed.
   if (symptoms.length >= SYMPTOMS_MAX) return [];
   const matchesBySymptom = symptoms.map((symptom) =>
-    silences.filter((silence) => isSameSymptom(symptom, readSymptom(silence))),
+    silences.filter((silence) => isSameSymptom(symptom, silence.symptom)),
   );
   return matchesBySymptom.every((matches) => matches.length > 0) ? matchesBySymptom.flat() : [];
 }

@@ -4,7 +4,7 @@
  */
 import type { Silence } from '@muster/contracts';
 import type { StoredSilence } from '../state/problem-state.js';
-import { isSameSymptom, readSymptom } from '../state/symptom-ids.js';
+import { isSameSymptom } from '../state/symptom-ids.js';
 import { shareKey } from './other-names.js';
 import type { Window } from './schedule.js';
 
@@ -18,8 +18,8 @@ export interface Overlap {
 export function haveSameSubject(silence: Omit<StoredSilence, 'id'>, other: StoredSilence): boolean {
   if (silence.kind !== other.kind) return false;
   if (silence.hosts !== undefined) return silence.hosts === other.hosts;
-  const symptom = readSymptom(silence);
-  return shareKey(silence, other) && (symptom === undefined || isSameSymptom(symptom, readSymptom(other)));
+  const symptom = silence.symptom;
+  return shareKey(silence, other) && (symptom === undefined || isSameSymptom(symptom, other.symptom));
 }
 
 /** Returns the period that a silence covers. For a repeated maintenance, that is its current or next period. */

@@ -8,15 +8,19 @@ import { isAccepted } from '@muster/explain';
 import { CLEAR_SHARE, RELAPSE_MS } from '@muster/reports';
 import { ABSENT_FAULT, toReleasedFault } from '../input/fault.js';
 import { FAILURE_IDS_MAX } from '../input/limits.js';
-import { readsAsCrashed } from '../input/prose.js';
 import { isPage } from '../severity/severity.js';
 import { measureLoss, type TrackedProblem } from '../state/conditions.js';
 import { generalizeFault } from '../state/history.js';
 import { RUNNING_KINDS } from '../state/life-cycle.js';
 import { findLastDelivery } from '../state/log-name.js';
-import type { ProblemEdit, ProblemState, StoredSilence } from '../state/problem-state.js';
-import { listSilences, putSilence, removeSilence } from '../state/stored-silences.js';
-import { isSameSymptom, readSymptom, storeSymptom } from '../state/symptom-ids.js';
+import {
+  type ProblemEdit,
+  type ProblemState,
+  putSilence,
+  removeSilence,
+  type StoredSilence,
+} from '../state/problem-state.js';
+import { isSameSymptom } from '../state/symptom-ids.js';
 import { addEarlierFaults, buildBaseline, computeId, listSilenceableSymptoms } from './baseline.js';
 import { shareKey } from './other-names.js';
 
@@ -61,8 +65,8 @@ export function isRepetition(
 }
 
 /**
- * True if each series of the problem has had its present error in a warning that was sent. A silence of release 1.4 does
- * not say which those were, and so covers all that match its symptom.
+ * True if each series of the problem has had its present error in a warning that was sent. A silence that does not say
+ * which those were covers all that match its symptom.
  */
 export const areFailuresKnown = ({ failureIds = [] }: TrackedProblem, silences: readonly StoredSilence[]): boolean =>
   failureIds.every((id) => silences.some((silence) => silence.failureIds?.includes(id) ?? true));
@@ -70,7 +74,7 @@ export const areFailuresKnown = ({ failureIds = [] }: TrackedProblem, silences: 
 /** Returns the edits that store or prolong the silences for the warnings that are closing now. */
 export function rememberClosingWarnings(state: ProblemState, closing: readonly Problem[]): ProblemEdit[] {
   if (closing.length === 0) return [];
-  const stored = listSilences(state).filter(({ kind }) => kind === 'recurring');
+  const stored = state.silences.filter(({ kind }) => kind === 'recurring');
   const renewed = closing
     .filter((problem) => isRoutine(problem) && problem.partOf === undefined && !isAccepted(problem))
     .flatMap((problem) => buildRecurringSilences(problem, stored, state));
@@ -98,14 +102,12 @@ function buildRecurringSilences(
   const sent = findLastDelivery(state, problem);
   const untilUnixMs = closedAtUnixMs + REMEMBERED_MS;
   return listSilenceableSymptoms(problem).flatMap((symptom): StoredSilence | [] => {
-    const existing = stored.find(
-      (silence) => shareKey(silence, problem) && isSameSymptom(symptom, readSymptom(silence)),
-    );
+    const existing = stored.find((silence) => shareKey(silence, problem) && isSameSymptom(symptom, silence.symptom));
     const failureIds = [...new Set([problem, existing].flatMap((from) => from?.failureIds ?? []))].slice(
       0,
       FAILURE_IDS_MAX,
     );
-    // A silence of release 1.4 takes the ids of the first warning that it covers, so that it does not stay wide for ever.
+    // A silence without ids takes those of the first warning that it covers, so that it does not stay wide for ever.
     if (sent === undefined) return existing === undefined ? [] : { failureIds, ...existing, untilUnixMs };
     const baseline = addEarlierFaults(buildBaseline(problem, sent), sent);
     return {
@@ -116,7 +118,7 @@ function buildRecurringSilences(
       createdAtUnixMs: sent.atUnixMs,
       key,
       ...(aliases && { aliases }),
-      ...storeSymptom(symptom),
+      symptom,
       untilUnixMs,
       resolvedAtUnixMs: closedAtUnixMs,
       failureIds,
@@ -132,15 +134,8 @@ function buildRecurringSilences(
 function isRoutine(problem: TrackedProblem): boolean {
   const { severity, kind, downCount, fault, otherFaults = [], cause } = problem;
   if (isPage(severity) || !RUNNING_KINDS.includes(kind)) return false;
-  const hasLostMembers = downCount !== undefined || hasCrashedVictim(problem);
+  const hasLostMembers = downCount !== undefined || problem.crashedKeys !== undefined;
   const faults = [fault, ...otherFaults.map(toReleasedFault)].map(generalizeFault);
   const isAlwaysSent = faults.some((found = '') => ALWAYS_SENT_FAULTS.includes(found)) || cause?.kind === 'version';
   return !hasLostMembers && !isAlwaysSent && measureLoss(problem) < CLEAR_SHARE;
 }
-
-/**
- * True if members of an affected service have crashed. If the field `culprit` is missing, release 1.3 has stored the
- * problem. That release recorded such crashes only in words, so the text is read instead.
- */
-const hasCrashedVictim = ({ crashedKeys, culprit, affected = [] }: TrackedProblem): boolean =>
-  culprit === undefined ? affected.some(readsAsCrashed) : crashedKeys !== undefined;

@@ -7,10 +7,10 @@ import {
   isSameProblem,
   type ProblemEdit,
   type ProblemState,
+  putSilence,
+  removeSilence,
   type StoredSilence,
 } from '../state/problem-state.js';
-import { putSilence, removeSilence } from '../state/stored-silences.js';
-import { readSymptom } from '../state/symptom-ids.js';
 import { computeId } from './baseline.js';
 import { findAcknowledgement, listApplyingSilences, listUnexpiredSilences } from './matching.js';
 import { findOverlap, haveSameSubject, readPeriod } from './overlap.js';
@@ -30,10 +30,7 @@ export type Silencing = Refusal | { readonly edits: readonly ProblemEdit[]; read
 /** A new silence that has no id yet. */
 type Draft = Omit<StoredSilence, 'id'>;
 
-/**
- * Converts a stored silence to the form that the API shows, which has no internal fields and
- * uses the stable symptom id.
- */
+/** Converts a stored silence to the form that the API shows, which has no internal fields. */
 function prepareForDisplay(stored: StoredSilence): Silence {
   const {
     baseline: _baseline,
@@ -41,11 +38,11 @@ function prepareForDisplay(stored: StoredSilence): Silence {
     resolvedAtUnixMs: _resolvedAtUnixMs,
     failureIds: _failureIds,
     hostCount: _hostCount,
-    stableSymptomId,
     ...silence
   } = stored;
-  const { symptom } = silence;
-  return symptom && stableSymptomId ? { ...silence, symptom: { ...symptom, id: stableSymptomId } } : silence;
+  if (silence.symptom === undefined) return silence;
+  const { legacyId: _legacyId, ...symptom } = silence.symptom;
+  return { ...silence, symptom };
 }
 
 /** Lists the silences that have not expired, in the form that the API shows, with the newest silence first. */
@@ -88,11 +85,11 @@ function chooseId(request: SilenceRequest, draft: Draft, existing: readonly Stor
   if (request.kind === 'acknowledged') return computeId(kind, key);
   const alike = existing.filter((other) => haveSameSubject(draft, other));
   if (request.kind === 'maintenance') {
-    // An identical maintenance is looked up by its content, because release 1.3 computed other ids for its silences.
+    // An identical maintenance is looked up by its content, because one schedule can be written in several ways.
     const repeated = alike.find((other) => hasSameAuthorAndReason(draft, other) && hasSameTimes(request, other));
     return repeated?.id ?? computeId(kind, key, request.fromUnixMs, request.schedule, request.forMs, by, reason);
   }
-  const subject = hosts === undefined ? [key, readSymptom(draft)?.id] : [hosts];
+  const subject = hosts === undefined ? [key, draft.symptom?.id] : [hosts];
   if (request.forMs !== undefined) return computeId(kind, ...subject, request.forMs, by, reason);
   return alike.find(({ untilUnixMs }) => untilUnixMs === undefined)?.id ?? computeId(kind, ...subject);
 }

@@ -7,8 +7,7 @@ import { hasKey, plain } from '@muster/explain';
 import { MAJORITY_KEY } from '../input/facts.js';
 import { findLastDelivery } from '../state/log-name.js';
 import type { ProblemState, StoredSilence } from '../state/problem-state.js';
-import { listSilences } from '../state/stored-silences.js';
-import { addRoutes, isSameSymptom, listSymptomIds, readSymptom, storeSymptom } from '../state/symptom-ids.js';
+import { addRoutes, isSameSymptom, listSymptomIds } from '../state/symptom-ids.js';
 import { buildBaseline, listSilenceableSymptoms } from './baseline.js';
 import { findHostPatternFault, isOnHosts } from './host-pattern.js';
 import { shareKey } from './other-names.js';
@@ -79,15 +78,15 @@ function resolveExpectedSymptom(key: string, wantedId: string | undefined, state
   return {
     key: problem.key,
     ...(problem.aliases && { aliases: problem.aliases }),
-    ...storeSymptom(addRoutes(symptom, problems.flatMap(listSilenceableSymptoms))),
+    symptom: addRoutes(symptom, problems.flatMap(listSilenceableSymptoms)),
     baseline: buildBaseline(areAllExpected ? problem : { ...problem, severity: 'warning' }),
   };
 }
 
 const isAlreadyExpected = (symptom: ProblemSymptom, problem: Problem, state: ProblemState): boolean =>
-  listSilences(state)
+  state.silences
     .filter((silence) => silence.kind === 'expected' && shareKey(silence, problem))
-    .some((silence) => isSameSymptom(symptom, readSymptom(silence)));
+    .some((silence) => isSameSymptom(symptom, silence.symptom));
 
 function resolveExpectedHosts(pattern: string, { open }: ProblemState): Subject | Refusal {
   const fault = findHostPatternFault(pattern);

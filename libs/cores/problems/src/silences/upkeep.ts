@@ -5,9 +5,14 @@
 import type { Problem } from '@muster/contracts';
 import { RISING_MS } from '@muster/reports';
 import { AFTER_EXPECTED, AFTER_MAINTENANCE } from '../notify/text.js';
-import { isSameProblem, type ProblemEdit, type ProblemState, type StoredSilence } from '../state/problem-state.js';
-import { listSilences, putSilence, removeSilence } from '../state/stored-silences.js';
-import { storeSymptom, upgradeSymptom } from '../state/symptom-ids.js';
+import {
+  isSameProblem,
+  type ProblemEdit,
+  type ProblemState,
+  putSilence,
+  removeSilence,
+  type StoredSilence,
+} from '../state/problem-state.js';
 import { addToTimeline } from '../state/timeline.js';
 import { hasOutgrown, hasSpread } from './baseline.js';
 import { isOnHosts } from './host-pattern.js';
@@ -54,7 +59,7 @@ export const keepLastNotes = (edits: readonly ProblemEdit[], before: Moment): Pr
 
 /** Returns the edits that bring all stored silences up to date. */
 export const updateSilences = (moment: Moment): ProblemEdit[] =>
-  listSilences(moment.state).flatMap((silence) =>
+  moment.state.silences.flatMap((silence) =>
     silence.kind === 'maintenance' ? updateMaintenance(silence, moment) : updateSilence(silence, moment),
   );
 
@@ -75,7 +80,7 @@ function updateMaintenance(silence: StoredSilence, { state, nowUnixMs }: Moment)
 }
 
 function updateSilence(silence: StoredSilence, moment: Moment): ProblemEdit[] {
-  const updated = raiseBaseline(upgradeSilence(silence, moment), moment);
+  const updated = raiseBaseline(silence, moment);
   if (!hasEnded(updated, moment)) return updated === silence ? [] : [putSilence(updated)];
   const { kind, hosts } = silence;
   if (kind !== 'expected') return [removeSilence(silence)];
@@ -93,17 +98,6 @@ const markAsOutlasting = (problems: readonly Problem[], text: string, atUnixMs: 
   problems
     .filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined)
     .map((problem) => ({ kind: 'put', problem: addToTimeline(problem, [{ atUnixMs, kind: 'outlasting', text }]) }));
-
-/**
- * Gives a stable symptom id to a silence that release 1.3 has stored, as soon as its symptom is seen. The silence then
- * keeps working when a deployment moves the line of the error.
- */
-function upgradeSilence(silence: StoredSilence, { present }: Moment): StoredSilence {
-  const { key, symptom, stableSymptomId } = silence;
-  if (symptom === undefined || stableSymptomId !== undefined) return silence;
-  const upgraded = upgradeSymptom(symptom, present.find((problem) => problem.key === key)?.symptoms ?? []);
-  return upgraded === symptom ? silence : { ...silence, ...storeSymptom(upgraded) };
-}
 
 /**
  * During the first seconds of a problem, raises the size that its silence has recorded to the problem's current size.
@@ -155,7 +149,7 @@ function hasExpectationEnded(silence: StoredSilence, moment: Moment): boolean {
   if (stored === undefined || !hasOutgrown(problem, silence, nowUnixMs)) return false;
   // Growth ends the silence only if every symptom that the problem has ever had is expected. Otherwise the growth may
   // be due to an unexpected symptom.
-  const expectations = listSilences(state).filter((other) => other.kind === 'expected' && shareKey(other, problem));
+  const expectations = state.silences.filter((other) => other.kind === 'expected' && shareKey(other, problem));
   const covering = listSilencesIfAllCovered(stored, expectations);
   const isAmongCovering = covering.some(({ id }) => id === silence.id);
   return isAmongCovering && covering.every((other) => hasOutgrown(problem, other, nowUnixMs));

@@ -49,7 +49,7 @@ export interface Peak {
   readonly size: Size;
 }
 
-/** A problem with additional fields that only coordinators read. Releases up to 1.3 do not know these fields. */
+/** A problem with additional fields that only coordinators read. */
 export interface TrackedProblem extends Problem, TrackingFields {
   readonly conditions?: readonly Condition[];
   /** The largest recent size of the problem. The leader keeps this value in memory, and never stores it. */
@@ -148,13 +148,13 @@ export function findLeadingStart(problem: TrackedProblem): number {
 export const listRepairs = ({ faultKind, otherFaults = [] }: TrackedProblem): Repair[] =>
   [faultKind, ...otherFaults].flatMap((fault) => findRepair(fault) ?? []);
 
-/** Returns the problem's culprit. Release 1.3 stored no culprit, so for its problems one is derived from the cause. */
+/** Returns the problem's culprit. If none was judged, it is derived from the cause. */
 export const readCulprit = ({ culprit, cause }: TrackedProblem): Culprit =>
   culprit ?? (cause?.kind === 'unknown' ? 'unknown' : 'source');
 
 /**
  * Returns the problem's conditions after the current evaluation. `previous` is undefined for a new
- * problem, and for a problem that an older release has stored. In both cases, the conditions count as
+ * problem, and for a problem that is stored without conditions. In both cases, the conditions count as
  * having begun when the problem opened.
  */
 export function trackConditions(

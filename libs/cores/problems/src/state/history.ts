@@ -10,7 +10,7 @@ import type { Finding, TrackingFields } from '../verdict/verdict.js';
 import { SYMPTOMS_MAX } from '../input/limits.js';
 import { wordAffectedEntries } from '../text/timeline.js';
 import { explainsCrash, findRepair } from '../input/fault.js';
-import { addRoutes, isSameSymptom, upgradeSymptom } from './symptom-ids.js';
+import { addRoutes, isSameSymptom } from './symptom-ids.js';
 import { addToTimeline, hasEvidence, listNewEntries } from './timeline.js';
 
 /** The share of failed requests must differ by at least this much to make one form of a problem worse than another. */
@@ -94,7 +94,7 @@ const keepFirstPath = (stored: Affected, found: Affected): Affected =>
 
 /** Appends the finding's new symptoms to the stored symptoms, and adds newly failing routes to the stored symptoms. */
 function mergeSymptoms({ symptoms: stored = [] }: Problem, { symptoms: found = [] }: Finding): Merge<ProblemSymptom> {
-  const updated = stored.map((symptom) => addRoutes(upgradeSymptom(symptom, found), found));
+  const updated = stored.map((symptom) => addRoutes(symptom, found));
   const added = found
     .filter((symptom) => !updated.some((known) => isSameSymptom(symptom, known)))
     .slice(0, SYMPTOMS_MAX - updated.length);
@@ -131,8 +131,8 @@ export const generalizeFault = (fault: string | undefined): string | undefined =
   explainsCrash(fault) ? 'down' : fault;
 
 /**
- * True if the two problems are known to call for different repairs. If either problem has no `faultKind`, as one that
- * release 1.3 has stored, the coarser field `fault` is compared instead.
+ * True if the two problems are known to call for different repairs. If either problem has no `faultKind`, the
+ * coarser field `fault` is compared instead.
  */
 export function isOtherFault(problem: Finding, other: Finding): boolean {
   if (problem.faultKind === undefined || other.faultKind === undefined)

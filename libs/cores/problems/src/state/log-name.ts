@@ -7,9 +7,6 @@
  * | `email` | All recipients of the receiver `email` have got the notification. |
  * | `email#ID` | The recipient `ID` has got the notification, and the log of another recipient differs. |
  * | `email?`, `email#ID?` | An opening or a changed verdict was sent, but no answer is recorded. |
- *
- * Releases up to 1.2 mistake the longer forms for receivers that are no longer configured. Those releases drop such an
- * entry and send the opening again, so no opening is lost after a downgrade.
  */
 import type { Problem } from '@muster/contracts';
 import { isSameProblem, type NotificationLogEntry, type ProblemState } from './problem-state.js';

@@ -5,7 +5,7 @@
 import { RISING_MS, UNFOLDING_MS } from '@muster/reports';
 import { computeReturnWindowMs, type Peak, type TrackedProblem } from './conditions.js';
 import { combineSizes, hasSizeGrown, haveManyMoreGoneDown, measureSize } from './growth.js';
-import { assumeSentVerdict, isOfRelease12 } from './last-sent.js';
+import { assumeSentVerdict } from './last-sent.js';
 import { addDiagnosisToExtent, type NotificationLogEntry } from './problem-state.js';
 
 export interface UpkeepContext {
@@ -22,26 +22,27 @@ export const correctEntry = (
   problem: TrackedProblem,
   context: UpkeepContext,
 ): NotificationLogEntry | undefined =>
-  adoptOlderEntry(entry, problem, context) ??
+  completeEntry(entry, problem, context) ??
   raiseToFullFigures(entry, problem, context) ??
   lowerToRecentPeak(entry, problem, context);
 
 /**
- * Adds the current verdict to a log entry of an older release, so that only later changes cause a message. A new leader
+ * Adds the current verdict to a log entry that has none, so that only later changes cause a message. A new leader
  * waits a while before it does this, because its first measurements are incomplete.
  */
-function adoptOlderEntry(
+function completeEntry(
   entry: NotificationLogEntry,
   problem: TrackedProblem,
   { nowUnixMs, sinceUnixMs = nowUnixMs }: UpkeepContext,
 ): NotificationLogEntry | undefined {
   const { extent, verdict } = entry;
   if (verdict !== undefined || problem.conditions === undefined) return undefined;
-  const waitMs = isOfRelease12(entry) ? UNFOLDING_MS : RISING_MS.from;
+  const waitMs = extent === undefined ? UNFOLDING_MS : RISING_MS.from;
   if (nowUnixMs - sinceUnixMs < waitMs) return undefined;
   const adopted = { ...entry, verdict: assumeSentVerdict(entry, problem) };
-  if (extent === undefined || !isOfRelease12(entry)) return adopted;
-  return { ...adopted, extent: { ...addDiagnosisToExtent(extent, problem), adoptedSeverity: problem.severity } };
+  if (extent !== undefined) return adopted;
+  const affected = Object.fromEntries((problem.affected ?? []).map(({ key }) => [key, problem.severity]));
+  return { ...adopted, extent: addDiagnosisToExtent({ ...measureSize(problem), affected }, problem) };
 }
 
 /**

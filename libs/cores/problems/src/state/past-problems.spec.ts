@@ -41,5 +41,5 @@ test('a full history loses its oldest problems, and says since when it is comple
 test('nothing is written while nothing closes, and nothing is kept after 30 days', () => {
   const state = stateWith(90);
   expect(buildHistoryEdits(state, [], 30 * 86_400_000)).toEqual([]);
-  expect(edited(state, buildHistoryEdits(state, [], 31 * 86_400_000)).mutes).toEqual([]);
+  expect(edited(state, buildHistoryEdits(state, [], 31 * 86_400_000)).history).toEqual([]);
 });

@@ -10,7 +10,8 @@ import { findLastDelivery } from './log-name.js';
 import { type HistoryPage, muteOf, type ProblemEdit, type ProblemState } from './problem-state.js';
 
 const DAY_MS = 86_400_000;
-const KEPT_MS = 30 * DAY_MS;
+/** The history and the records of closed problems are kept for this long. */
+export const KEPT_MS = 30 * DAY_MS;
 /** The number of records in one page of the history. Rewriting a full page adds about 12 KB to the Raft log. */
 const PAGE_LENGTH = 50;
 /** The maximum number of pages in the history. A full history holds 2,000 problems, and takes about 500 KB. */
@@ -24,33 +25,29 @@ export interface HistoryQuery {
   readonly key?: string | undefined;
 }
 
-/** Lists the stored pages of the problem history, with the oldest page first. */
-export const listHistoryPages = ({ mutes }: ProblemState): HistoryPage[] =>
-  mutes.filter((entry) => 'past' in entry).sort((a, b) => a.page - b.page);
-
-/** Returns the edits that add the closing problems to the history, and that remove expired or surplus pages. */
+/** Returns the edits that add the closing problems to the history, and that remove what has expired or is surplus. */
 export function buildHistoryEdits(state: ProblemState, closing: readonly Problem[], nowUnixMs: number): ProblemEdit[] {
-  const storedPages = listHistoryPages(state);
+  const storedPages = state.history;
   const isRecent = ({ closedAtUnixMs }: PastProblem): boolean => nowUnixMs - closedAtUnixMs <= KEPT_MS;
   let pages = storedPages.filter(({ past }) => past.some(isRecent));
   for (const problem of closing) pages = appendRecord(pages, buildRecord(problem, state));
   const keptPages = pages.slice(-PAGES_MAX);
   const removedPages = storedPages.filter((page) => !keptPages.includes(page));
   const changedPages = keptPages.filter((page) => !storedPages.includes(page));
+  const expiredErasures = state.erasures.filter(({ atUnixMs }) => nowUnixMs - atUnixMs > KEPT_MS);
   return [
-    ...removedPages.map(({ key }) => ({ kind: 'unmute', key }) as const),
-    ...changedPages.map((page) => ({ kind: 'mute', mute: page }) as const),
+    ...removedPages.map(({ page }) => ({ kind: 'drop-history', page }) as const),
+    ...changedPages.map((page) => ({ kind: 'history', page }) as const),
+    ...expiredErasures.map(({ key }) => ({ kind: 'drop-erasure', key }) as const),
   ];
 }
 
 function appendRecord(pages: readonly HistoryPage[], record: PastProblem): HistoryPage[] {
   const lastPage = pages.at(-1);
   if (lastPage !== undefined && lastPage.past.length < PAGE_LENGTH)
-    return pages.with(-1, buildPage(lastPage.page, [...lastPage.past, record]));
-  return [...pages, buildPage((lastPage?.page ?? 0) + 1, [record])];
+    return pages.with(-1, { ...lastPage, past: [...lastPage.past, record] });
+  return [...pages, { page: (lastPage?.page ?? 0) + 1, past: [record] }];
 }
-
-const buildPage = (page: number, past: readonly PastProblem[]): HistoryPage => ({ key: `history/${page}`, page, past });
 
 /** Answers a query for past problems. The answer includes problems that are over but have not closed yet. */
 export function problemHistory(
@@ -58,7 +55,7 @@ export function problemHistory(
   { days, limit, key }: HistoryQuery,
   nowUnixMs: number,
 ): ProblemHistory {
-  const pages = listHistoryPages(state);
+  const pages = state.history;
   const stored = pages.flatMap(({ past }) => past);
   const over = state.open
     .filter(({ closedAtUnixMs }) => closedAtUnixMs !== undefined)

@@ -1,9 +1,9 @@
 /**
- * Defines the problem state, which holds the problems, the silences and the log of sent notifications, and applies
- * edits to it. Coordinators replicate this state, so that a new leader neither repeats nor forgets a message. Applying
+ * Defines the problem state, which holds the problems, their silences and history, and the log of sent notifications,
+ * and applies edits to it. Coordinators replicate this state, so that a new leader neither repeats nor forgets a message. Applying
  * an edit must therefore give the same result on every coordinator.
  */
-import type { Mute, PastProblem, Problem, Severity, Silence } from '@muster/contracts';
+import type { Mute, PastProblem, Problem, ProblemSymptom, Severity, Silence } from '@muster/contracts';
 import type { TrackedProblem } from './conditions.js';
 import { listSymptomIds } from './symptom-ids.js';
 import type { SentVerdict } from './verdict.js';
@@ -16,23 +16,21 @@ export interface NotificationLogEntry {
   readonly receiver: string;
   readonly key: string;
   readonly openedAtUnixMs: number;
-  /** The problem closes under this title, which the receiver has got. Releases up to 1.5 do not store it. */
+  /** The problem closes under this title, which the receiver has got. */
   readonly title?: string | undefined;
-  /** The severity that was last sent. Releases up to 1.3 store the highest severity ever sent instead. */
+  /** The severity that was last sent. */
   readonly severity: Severity;
   /** Set if the problem's members were still running at the time of the message, so that a later crash must be sent. */
   readonly wasAlive?: true;
-  /**
-   * What recent messages have said about the problem, including its largest size. Entries of
-   * older releases lack this field.
-   */
+  /** What recent messages have said about the problem, including its largest size. Absent: not known. */
   readonly extent?: Extent;
+  /** Absent: not known. `last-sent.ts` says what is assumed then. */
   readonly verdict?: SentVerdict;
   /**
    * The keys of the services and groups for which this receiver was chosen. It is set only if routing is configured.
    */
   readonly subjects?: readonly string[];
-  /** The time of the acknowledgement of which the receiver was told. Releases up to 1.2 do not know this field. */
+  /** The time of the acknowledgement of which the receiver was told. */
   readonly acknowledgedAtUnixMs?: number;
   readonly atUnixMs: number;
 }
@@ -45,15 +43,10 @@ export interface Extent extends Pick<Problem, 'memberCount'> {
   readonly downCount: number;
   readonly failedShare: number;
   readonly hasCause: boolean;
-  /** The faults that the messages have named. Releases up to 1.1 do not know this field. */
-  readonly faults?: readonly string[];
-  /** The ids of the symptoms that the messages have listed. Releases up to 1.2 do not know this field. */
-  readonly symptoms?: readonly string[];
-  /**
-   * Set only if release 1.2 or an earlier release sent the notification. The field holds the severity that the current
-   * release found after the upgrade. That severity counts as sent, so that the upgrade causes no second message.
-   */
-  readonly adoptedSeverity?: Severity;
+  /** The faults that the messages have named. */
+  readonly faults: readonly string[];
+  /** The ids of the symptoms that the messages have listed. */
+  readonly symptoms: readonly string[];
   /**
    * Maps the key of each affected service or group to its severity. The value is `none` if its trouble was too small to
    * be a problem by itself.
@@ -66,29 +59,31 @@ export interface StoredSilence extends Silence {
    * The problem as it was when the silence began, in the form of a log entry. Growth is measured against this entry.
    */
   readonly baseline?: NotificationLogEntry;
-  /** An id of the silenced symptom that does not depend on a line number. Release 1.3 does not know this field. */
-  readonly stableSymptomId?: string;
+  readonly symptom?: ProblemSymptom;
   /** Only for a recurring warning: the longest duration among the occurrences of the warning that were sent. */
   readonly lastedMs?: number;
-  /** Only for a recurring warning: when the last occurrence that was sent has ended. Release 1.4 does not store it. */
+  /** Only for a recurring warning: when the last occurrence that was sent has ended. */
   readonly resolvedAtUnixMs?: number;
-  /** Only for a recurring warning: the pairs of a series and its error that were sent. Release 1.4 does not store them. */
+  /** Only for a recurring warning: the pairs of a series and its error that were sent. */
   readonly failureIds?: readonly string[];
   /** Only for a pattern of hosts: how many matching hosts had a problem when the silence began. */
   readonly hostCount?: number;
 }
 
 export interface HistoryPage {
-  readonly key: string;
   readonly page: number;
   readonly past: readonly PastProblem[];
 }
 
 /**
- * The list `mutes` holds three kinds of entries: mutes, silences, and pages of the problem history. Releases up to 1.2
- * replicate all three kinds, but act only on mutes.
+ * An operator has erased the texts of the problems that had opened by this time. Each coordinator keeps records of closed
+ * problems on its own disk, and one that was away must still learn that they are to be erased.
  */
-export type MuteEntry = Mute | { readonly key: string; readonly silence: StoredSilence } | HistoryPage;
+export interface Erasure {
+  /** Null stands for all keys. */
+  readonly key: string | null;
+  readonly atUnixMs: number;
+}
 
 export interface ProblemState {
   /**
@@ -98,7 +93,11 @@ export interface ProblemState {
   readonly open: readonly TrackedProblem[];
   /** The closed problems, with the most recently closed first. */
   readonly closed: readonly TrackedProblem[];
-  readonly mutes: readonly MuteEntry[];
+  readonly mutes: readonly Mute[];
+  readonly silences: readonly StoredSilence[];
+  /** A short record of each past problem, with the oldest page first. */
+  readonly history: readonly HistoryPage[];
+  readonly erasures: readonly Erasure[];
   /** The log of sent notifications. The field must keep the name `told`, because stored data uses that name. */
   readonly told: readonly NotificationLogEntry[];
 }
@@ -109,13 +108,27 @@ export type ProblemEdit =
    */
   | { readonly kind: 'put'; readonly problem: TrackedProblem; readonly isOnlyTracking?: true }
   | { readonly kind: 'close'; readonly problem: TrackedProblem }
-  | { readonly kind: 'mute'; readonly mute: MuteEntry }
+  | { readonly kind: 'mute'; readonly mute: Mute }
   | { readonly kind: 'unmute'; readonly key: string }
+  | { readonly kind: 'silence'; readonly silence: StoredSilence }
+  | { readonly kind: 'unsilence'; readonly id: string }
+  | { readonly kind: 'history'; readonly page: HistoryPage }
+  | { readonly kind: 'drop-history'; readonly page: number }
+  | { readonly kind: 'erasure'; readonly erasure: Erasure }
+  | { readonly kind: 'drop-erasure'; readonly key: string | null }
   | { readonly kind: 'told'; readonly told: NotificationLogEntry }
   /** Removes an entry from the notification log, for example because its receiver has got the closing. */
   | { readonly kind: 'settled'; readonly told: NotificationLogEntry };
 
-export const EMPTY_PROBLEM_STATE: ProblemState = { open: [], closed: [], mutes: [], told: [] };
+export const EMPTY_PROBLEM_STATE: ProblemState = {
+  open: [],
+  closed: [],
+  mutes: [],
+  silences: [],
+  history: [],
+  erasures: [],
+  told: [],
+};
 export const OPEN_MAX = 200;
 export const MUTES_MAX = 200;
 /**
@@ -132,7 +145,7 @@ const SYMPTOM_IDS_KEPT_MAX = 250;
 export function addDiagnosisToExtent<T extends Partial<Extent>>(
   extent: T,
   { cause, fault, symptoms = [] }: Problem,
-): T & Pick<Extent, 'hasCause'> {
+): T & Pick<Extent, 'hasCause' | 'faults' | 'symptoms'> {
   const faults = new Set([...(extent.faults ?? []), ...(fault ? [fault] : [])]);
   const symptomIds = new Set([...(extent.symptoms ?? []), ...symptoms.flatMap(listSymptomIds)]);
   return {
@@ -152,13 +165,13 @@ type ProblemIdentity = Pick<Problem, 'key' | 'openedAtUnixMs'>;
 export const isSameProblem = (first: ProblemIdentity, second: ProblemIdentity): boolean =>
   first.key === second.key && first.openedAtUnixMs === second.openedAtUnixMs;
 
-/** Lists the actual mutes, and leaves out the silences and history pages that are stored in the same list. */
-export const plainMutes = ({ mutes }: Pick<ProblemState, 'mutes'>): Mute[] =>
-  mutes.filter((entry) => 'untilUnixMs' in entry);
+export const putSilence = (silence: StoredSilence): ProblemEdit => ({ kind: 'silence', silence });
+
+export const removeSilence = ({ id }: StoredSilence): ProblemEdit => ({ kind: 'unsilence', id });
 
 /** Finds the mute of the given key, unless that mute has expired. */
 export const muteOf = ({ mutes }: Pick<ProblemState, 'mutes'>, key: string, nowUnixMs: number): Mute | undefined =>
-  mutes.find((mute): mute is Mute => mute.key === key && 'untilUnixMs' in mute && mute.untilUnixMs > nowUnixMs);
+  mutes.find((mute) => mute.key === key && mute.untilUnixMs > nowUnixMs);
 
 /** Applies the edits in order, and then drops the oldest closed problems if there are too many. */
 export function edited(before: ProblemState, edits: readonly ProblemEdit[]): ProblemState {
@@ -181,6 +194,20 @@ function applyEdit(state: ProblemState, edit: ProblemEdit): ProblemState {
       return { ...state, mutes: [...removeKey(state.mutes, edit.mute.key), edit.mute] };
     case 'unmute':
       return { ...state, mutes: removeKey(state.mutes, edit.key) };
+    case 'silence':
+      return { ...state, silences: [...state.silences.filter(({ id }) => id !== edit.silence.id), edit.silence] };
+    case 'unsilence':
+      return { ...state, silences: state.silences.filter(({ id }) => id !== edit.id) };
+    case 'history': {
+      const others = state.history.filter(({ page }) => page !== edit.page.page);
+      return { ...state, history: [...others, edit.page].sort((a, b) => a.page - b.page) };
+    }
+    case 'drop-history':
+      return { ...state, history: state.history.filter(({ page }) => page !== edit.page) };
+    case 'erasure':
+      return { ...state, erasures: [...removeKey(state.erasures, edit.erasure.key), edit.erasure] };
+    case 'drop-erasure':
+      return { ...state, erasures: removeKey(state.erasures, edit.key) };
     case 'told':
       return { ...state, told: [...removeLogEntry(state.told, edit.told), edit.told] };
     case 'settled':
@@ -188,7 +215,7 @@ function applyEdit(state: ProblemState, edit: ProblemEdit): ProblemState {
   }
 }
 
-const removeKey = <T extends { readonly key: string }>(items: readonly T[], key: string): T[] =>
+const removeKey = <T extends { readonly key: string | null }>(items: readonly T[], key: T['key']): T[] =>
   items.filter((item) => item.key !== key);
 
 const removeLogEntry = (log: readonly NotificationLogEntry[], removed: NotificationLogEntry): NotificationLogEntry[] =>

@@ -3,9 +3,7 @@
  * routes. These texts may contain private data.
  */
 import type { Problem } from '@muster/contracts';
-import { listHistoryPages } from './past-problems.js';
-import type { ProblemEdit, ProblemState } from './problem-state.js';
-import { listSilences, putSilence } from './stored-silences.js';
+import { type ProblemEdit, type ProblemState, putSilence } from './problem-state.js';
 
 type Rewrite = (text: string) => string;
 type KeyFilter = (item: { readonly key?: string | undefined }) => boolean;
@@ -67,7 +65,7 @@ function redactExceptNames(text: string, names: readonly string[], redact: Rewri
   return result;
 }
 
-export interface Erasure {
+export interface Erasing {
   /** The edits that erase the texts. They must be applied together, as one entry of the Raft log. */
   readonly edits: readonly ProblemEdit[];
   readonly erasedCount: number;
@@ -75,9 +73,9 @@ export interface Erasure {
 
 /**
  * Returns the edits that erase the quoted texts from all problems with the given key, or from every problem if `key` is
- * null. The function uses only kinds of edits that release 1.1.0 can apply too.
+ * null.
  */
-export function erasure(state: ProblemState, key: string | null): Erasure {
+export function erasure(state: ProblemState, key: string | null): Erasing {
   const isSelected: KeyFilter = (item) => key === null || item.key === key;
   const eraseIfSelected = (problem: Problem): Problem => (isSelected(problem) ? eraseTexts(problem) : problem);
   // Storing an erased problem takes a `close` edit, which moves the problem to the front of the closed list. To keep
@@ -85,7 +83,7 @@ export function erasure(state: ProblemState, key: string | null): Erasure {
   const closed = state.closed.slice(0, state.closed.findLastIndex(isSelected) + 1).toReversed();
   // A `close` edit also removes the open problem with the same key, so that open problem must be stored again.
   const open = state.open.filter((problem) => isSelected(problem) || closed.some((other) => other.key === problem.key));
-  const erased = [...closed, ...open, ...listHistoryPages(state).flatMap(({ past }) => past)].filter(isSelected);
+  const erased = [...closed, ...open, ...state.history.flatMap(({ past }) => past)].filter(isSelected);
   return {
     edits: [
       ...closed.map((problem) => ({ kind: 'close', problem: eraseIfSelected(problem) }) as const),
@@ -116,15 +114,15 @@ const eraseInLog = ({ told }: ProblemState, isSelected: KeyFilter): ProblemEdit[
   );
 
 const eraseInHistory = (state: ProblemState, isSelected: KeyFilter): ProblemEdit[] =>
-  listHistoryPages(state)
+  state.history
     .filter(({ past }) => past.some(isSelected))
     .map((page) => {
       const past = page.past.map((record) => (isSelected(record) ? erasePathsInTitle(record) : record));
-      return { kind: 'mute', mute: { ...page, past } };
+      return { kind: 'history', page: { ...page, past } };
     });
 
 const eraseInSilences = (state: ProblemState, isSelected: KeyFilter): ProblemEdit[] =>
-  listSilences(state).flatMap((silence) =>
+  state.silences.flatMap((silence) =>
     silence.symptom && isSelected(silence)
       ? putSilence({ ...silence, symptom: erasePathsInTitle(silence.symptom) })
       : [],

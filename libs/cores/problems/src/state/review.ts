@@ -27,7 +27,6 @@ import {
   isSameProblem,
   type NotificationLogEntry,
   OPEN_MAX,
-  plainMutes,
   type ProblemEdit,
   type ProblemState,
 } from './problem-state.js';
@@ -167,9 +166,7 @@ function buildCurrentForm(stored: Problem, finding: Finding): TrackedProblem {
 }
 
 const removeExpiredMutes = (state: ProblemState, { nowUnixMs }: ReviewContext): ProblemEdit[] =>
-  plainMutes(state)
-    .filter(({ untilUnixMs }) => untilUnixMs <= nowUnixMs)
-    .map(({ key }) => ({ kind: 'unmute', key }));
+  state.mutes.filter(({ untilUnixMs }) => untilUnixMs <= nowUnixMs).map(({ key }) => ({ kind: 'unmute', key }));
 
 /**
  * Returns edits that remove each log entry whose receiver is no longer configured, or whose problem is no longer kept.
@@ -232,6 +229,6 @@ export function listed(state: ProblemState, nowUnixMs: number): Pick<ClusterProb
       .filter(({ closedAtUnixMs }) => closedAtUnixMs !== undefined)
       .sort((a, b) => (b.closedAtUnixMs ?? 0) - (a.closedAtUnixMs ?? 0))
       .slice(0, CLOSED_MAX),
-    mutes: plainMutes(state).filter(({ untilUnixMs }) => untilUnixMs > nowUnixMs),
+    mutes: state.mutes.filter(({ untilUnixMs }) => untilUnixMs > nowUnixMs),
   };
 }

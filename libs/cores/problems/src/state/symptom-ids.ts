@@ -1,13 +1,11 @@
 /**
- * Decides whether two symptoms are the same. An error with a known place in the code has two ids. Its stable id has the
- * form `BUG-ROUTE`, and does not depend on a line number. Its `legacyId` is the id that release 1.3 computes from the
- * line number. Every other symptom has a single id, which is the same in all releases.
+ * Decides whether two symptoms are the same. An error of a route has two ids. Its stable id has the form `BUG-ROUTE`,
+ * and survives a deployment that moves lines. Its `legacyId` comes from the line of the error, and is the same on all
+ * routes that share the line. Every other symptom has a single id.
  */
-import type { ProblemSymptom, Silence } from '@muster/contracts';
+import type { ProblemSymptom } from '@muster/contracts';
 import { extractBugId, joinBugAndRoute } from '../verdict/symptom-list.js';
 import { ROUTES_MAX } from '../input/limits.js';
-
-type SilencedSymptom = Pick<Silence, 'symptom'> & { readonly stableSymptomId?: string };
 
 /**
  * Lists the ids of a symptom that stay the same when a deployment moves lines of code. A bug has one such id per route.
@@ -23,7 +21,7 @@ function listStableIds({ id, legacyId, routeIds = [] }: ProblemSymptom): string[
  */
 const qualifyLegacyId = (legacyId: string, bugId = ''): string => `${legacyId}@${bugId}`;
 
-/** Lists all ids that must be stored for a symptom, so that both this release and release 1.3 recognise it later. */
+/** Lists all ids that must be stored for a symptom, so that it is recognised on another line or on another route. */
 export function listSymptomIds(symptom: ProblemSymptom): string[] {
   const { id, legacyId } = symptom;
   if (legacyId === undefined) return [id];
@@ -31,7 +29,7 @@ export function listSymptomIds(symptom: ProblemSymptom): string[] {
 }
 
 /**
- * True if the stored ids, which may come from release 1.3, include this symptom. The same error on the same line
+ * True if the stored ids include this symptom. The same error on the same line
  * matches on any route, because a bug in a function that several routes share is still one bug.
  */
 export function isSymptomAmong(symptom: ProblemSymptom, storedIds: readonly string[]): boolean {
@@ -39,8 +37,8 @@ export function isSymptomAmong(symptom: ProblemSymptom, storedIds: readonly stri
   if (listStableIds(symptom).some((stableId) => storedIds.includes(stableId))) return true;
   if (legacyId === undefined || !storedIds.includes(legacyId)) return false;
   const qualifiedIds = storedIds.filter((storedId) => storedId.startsWith(qualifyLegacyId(legacyId)));
-  const wasStoredByOlderRelease = qualifiedIds.length === 0;
-  return wasStoredByOlderRelease || qualifiedIds.includes(qualifyLegacyId(legacyId, extractBugId(id)));
+  const isKnownByLineOnly = qualifiedIds.length === 0;
+  return isKnownByLineOnly || qualifiedIds.includes(qualifyLegacyId(legacyId, extractBugId(id)));
 }
 
 export const isSameSymptom = (symptom: ProblemSymptom, other: ProblemSymptom | undefined): boolean =>
@@ -55,30 +53,3 @@ export function addRoutes(symptom: ProblemSymptom, others: readonly ProblemSympt
   const routeIds = [...new Set(occurrences.flatMap((occurrence) => occurrence.routeIds ?? []))].slice(0, ROUTES_MAX);
   return routeIds.length === (symptom.routeIds?.length ?? 0) ? symptom : { ...symptom, routeIds };
 }
-
-/**
- * Gives a stable id to a symptom that release 1.3 has stored, if that symptom is among the current symptoms. Any other
- * symptom is returned unchanged.
- */
-export function upgradeSymptom(stored: ProblemSymptom, current: readonly ProblemSymptom[]): ProblemSymptom {
-  const match = current.find(({ legacyId }) => legacyId === stored.id);
-  if (match === undefined) return stored;
-  // The new id is built from a route that the stored symptom already had. Otherwise a silence of this symptom could
-  // extend to a route that began to fail only later.
-  const [routeId] = stored.routeIds ?? [];
-  const id = routeId === undefined ? match.id : joinBugAndRoute(extractBugId(match.id), routeId);
-  return { ...stored, id, legacyId: stored.id };
-}
-
-/**
- * Converts a symptom to the fields that a silence stores. The legacy id goes into `symptom.id`, because a leader of
- * release 1.3 looks for it there, and the stable id goes into a separate field.
- */
-export const storeSymptom = ({ legacyId, ...symptom }: ProblemSymptom): SilencedSymptom =>
-  legacyId === undefined ? { symptom } : { symptom: { ...symptom, id: legacyId }, stableSymptomId: symptom.id };
-
-/**
- * Restores a symptom from the fields that a silence stores. Returns undefined if the silence is not about a symptom.
- */
-export const readSymptom = ({ symptom, stableSymptomId }: SilencedSymptom): ProblemSymptom | undefined =>
-  symptom && stableSymptomId !== undefined ? { ...symptom, id: stableSymptomId, legacyId: symptom.id } : symptom;

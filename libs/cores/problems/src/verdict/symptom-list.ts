@@ -154,7 +154,7 @@ function isErrorInDoubt(symptoms: readonly WorkSymptom[]): boolean {
 
 /**
  * Makes the ids for the failures of one route. `id` consists of the error and the route, and survives a release that
- * moves lines. `legacyId` is the id that release 1.3 gave, which stored silences and logs may still hold.
+ * moves lines. `legacyId` consists of the class and the line, and so is the same on all routes that share the bug.
  */
 function identifyFailures(
   symptoms: readonly Pick<WorkSymptom, 'route' | 'failures'>[],
