@@ -2,7 +2,7 @@
 import { globSync, mkdtempSync, rmSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { performanceSchema } from '@muster/contracts';
+import { clusterStatusSchema, performanceSchema } from '@muster/contracts';
 import { beating, endAll, overBus, start } from '../testing/coordinator-app.js';
 import { eventuallyInTime } from '../testing/time.js';
 
@@ -42,6 +42,12 @@ test('figures and baselines survive a restart, and a damaged file costs only wha
 
 test('a wrong query is refused, and a time without figures is empty', async () => {
   const { json } = await start();
+  // Until it leads, a coordinator cannot tell that a problem is unknown.
+  await eventuallyInTime(
+    'a quorum',
+    () => json('/cluster/status'),
+    ({ body }) => clusterStatusSchema.parse(body).hasQuorum,
+  );
   const queries = ['', 'key=zone/a', 'key=service/a&minutes=1441', 'key=zone/a&opened=1', 'key=service/a&until=0'];
   const answers = await Promise.all(queries.map((query) => json(`/cluster/performance?${query}`)));
   expect(answers.map(({ code }) => code)).toEqual([400, 400, 400, 404, 200]);

@@ -56,7 +56,7 @@ const loseAnswer = (page: Page, path: string): Promise<unknown> =>
     await page.keyboard.press('Enter');
     await says(page, `alpha is cordoned and drained${STILL} beta is drained${STILL}`);
     expect(await seriousFindings(page)).toEqual([]);
-    await click(page, 'Undo');
+    await click(page, 'Undo drain');
     await says(page, `alpha is cordoned${STILL} beta takes requests.`);
     expect([await marksOf('alpha'), await marksOf('beta')]).toEqual([['cordoned'], []]);
     const { marked } = JSON.parse(await server.read('/cluster/members/alpha/why')) as Why;
@@ -64,28 +64,40 @@ const loseAnswer = (page: Page, path: string): Promise<unknown> =>
 
     await click(page, 'Send requests again');
     await says(page, 'alpha and beta take requests.');
-    await click(page, 'Undo');
+    await click(page, 'Undo uncordon');
     await says(page, new RegExp(`^alpha is cordoned${STILL}$`));
     expect(await marksOf('beta')).toEqual([]);
   });
 
-  test('a drain whose answer is lost is shown as it is; a drained member can be cordoned, and that undone', async () => {
+  test('a drain whose answer is lost is shown as it is, without an undo; a drained member can be cordoned, and that undone', async () => {
     const page = await visit('members/beta');
     await loseAnswer(page, '**/drain');
     await give(page, 'Drain');
-    await says(page, `beta is drained${STILL} Undo`);
+    await says(page, new RegExp(`^beta is drained${STILL}$`));
     expect(await page.getByRole('alert').innerText()).toMatch(/^No answer came, so it may have been done to beta/);
     await give(page, 'Cordon');
     await says(page, `beta is cordoned and drained${STILL}`);
-    await click(page, 'Undo');
+    await click(page, 'Undo cordon');
     await says(page, new RegExp(`^beta is drained${STILL}$`));
     expect(await marksOf('beta')).toEqual(['draining']);
+  });
+
+  test('an undo is refused after somebody else has lifted the cordon and set it again', async () => {
+    const page = await visit('members/delta');
+    await give(page, 'Cordon');
+    await says(page, `delta is cordoned${STILL} Undo cordon`);
+    await order('delta', 'uncordon', '');
+    await order('delta', 'cordon', 'bad disk');
+    await click(page, 'Undo cordon');
+    await page.getByRole('alert').getByText('a later action has changed delta').waitFor();
+    expect(await marksOf('delta')).toEqual(['cordoned']);
+    await order('delta', 'uncordon', '');
   });
 
   test('the result follows a restart and a death, a dead member can be cordoned, and a refusal names its member', async () => {
     const page = await visit('members/gamma');
     await give(page, 'Drain');
-    await says(page, `gamma is drained${STILL} Undo`);
+    await says(page, `gamma is drained${STILL} Undo drain`);
     await members['gamma']?.stop();
     const again = await server.join('gamma');
     await says(page, /^gamma takes requests\.$/);

@@ -6,6 +6,7 @@ import {
   type Branch,
   hasKey,
   impactSentence,
+  listTimeline,
   plain,
   splitAdvice,
   symptomTitles,
@@ -132,8 +133,8 @@ function treeLines(screen: Screen, branches: readonly Branch[], indent: string):
   });
 }
 
-export function timelineLines(screen: Screen, { timeline = [] }: Problem): string[] {
-  const lines = timeline.flatMap(({ atUnixMs, text }) => {
+export function timelineLines(screen: Screen, problem: Problem): string[] {
+  const lines = listTimeline(problem).flatMap(({ atUnixMs, text }) => {
     const time = `${INDENT}${formatMoment(atUnixMs)}  `;
     return hanging(screen, text, time, ' '.repeat(time.length));
   });

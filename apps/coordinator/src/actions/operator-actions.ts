@@ -1,6 +1,13 @@
 /** Proposes operator actions on members, and returns the outcome. */
 import { TIMERS, type Timers } from '@muster/base';
-import { isCarriedOut, type MemberOrder, PAST_TENSE, stillBeats, unknownMember } from '@muster/cluster-api';
+import {
+  isCarriedOut,
+  type MemberOrder,
+  PAST_TENSE,
+  refuseOutdatedUndo,
+  stillBeats,
+  unknownMember,
+} from '@muster/cluster-api';
 import type { MemberStatusView, OperatorAction, OperatorResult } from '@muster/contracts';
 import { describeRejection, listOperatorSteps, type Outcome } from '@muster/membership';
 import type { Proposed } from '@muster/replicated-log';
@@ -12,6 +19,9 @@ import { Views } from '../status/views.js';
 
 @Injectable()
 export class OperatorActions {
+  /** The latest action on each member that is under way. */
+  private readonly underway = new Map<string, Promise<unknown>>();
+
   constructor(
     private readonly cluster: Cluster,
     private readonly views: Views,
@@ -19,7 +29,18 @@ export class OperatorActions {
   ) {}
 
   /** Resolves when the action is committed. Throws `NotNow` if it may be retried, else an `AppError`. */
-  async give(order: MemberOrder): Promise<OperatorResult> {
+  give(order: MemberOrder): Promise<OperatorResult> {
+    const { nodeId } = order;
+    // Actions on one member take turns, so that an undo is judged by all that came before it.
+    const result = Promise.resolve(this.underway.get(nodeId)).then(() => this.carryOut(order));
+    const settled = Promise.allSettled([result]).then(() => {
+      if (this.underway.get(nodeId) === settled) this.underway.delete(nodeId);
+    });
+    this.underway.set(nodeId, settled);
+    return result;
+  }
+
+  private async carryOut(order: MemberOrder): Promise<OperatorResult> {
     const { action, nodeId } = order;
     const { membership } = this.cluster;
     const [before, record] = [this.views.member(nodeId), membership.member(nodeId)?.record];
@@ -27,6 +48,7 @@ export class OperatorActions {
     const { isLeader, term } = this.cluster.leaderState();
     if (!isLeader) throw new NotNow('this coordinator has not caught up with the log yet');
     if (action === 'forget') this.refuseBeating(before);
+    refuseOutdatedUndo(order, membership);
     const at = { term, atUnixMs: this.timers.nowUnixMs() };
     const commands = listOperatorSteps(order, record, membership).map((step) => ({ ...step, ...at }));
     const [first, second] = commands;

@@ -4,7 +4,7 @@
  */
 import { redactStored } from '@muster/base';
 import { noteChange } from '@muster/cluster-api';
-import type { LeaseResult, Logger } from '@muster/contracts';
+import type { LeaseResult, Logger, Problem } from '@muster/contracts';
 import type { AgreedView } from '@muster/evidence';
 import type { LeasesSnapshot } from '@muster/leases';
 import { LeaseState } from '@muster/leasing';
@@ -49,6 +49,7 @@ export interface AgreedSnapshot extends MembershipSnapshot {
 export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
   private readonly listeners = new Set<ChangesListener>();
   private readonly raiseListeners: (() => void)[] = [];
+  private readonly closingListeners: ((problem: Problem) => void)[] = [];
   private current: Membership;
   /** Survives the restore of a backup, because it records notifications that were really sent. */
   problemState = EMPTY_PROBLEM_STATE;
@@ -118,6 +119,10 @@ export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
     this.raiseListeners.push(listener);
   }
 
+  onProblemClosed(listener: (problem: Problem) => void): void {
+    this.closingListeners.push(listener);
+  }
+
   /** Calls the listener for each applied entry that changed something. Returns a function that unsubscribes. */
   listen(listener: ChangesListener): () => void {
     this.listeners.add(listener);
@@ -131,6 +136,8 @@ export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
   private edit({ edits }: ProblemsCommand): Outcome {
     const upgraded = edits.map((edit) => upgradeProblemEdit(edit, redactStored));
     this.problemState = edited(this.problemState, upgraded);
+    for (const edit of upgraded)
+      if (edit.kind === 'close') for (const listener of this.closingListeners) listener(edit.problem);
     return { kind: 'noted' };
   }
 

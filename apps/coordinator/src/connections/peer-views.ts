@@ -1,7 +1,18 @@
 /** Asks the other coordinators what they see. */
 import type { Opinion } from '@muster/checks';
-import { clusterProblemsSchema, type Problem, type RaftPeer, type Why, whySchema } from '@muster/contracts';
-import { bearer, type ClientTls, exchange } from '@muster/net';
+import type { ProblemQuery } from '@muster/cluster-api';
+import {
+  clusterProblemsSchema,
+  type Performance,
+  performanceSchema,
+  type Problem,
+  problemSchema,
+  type RaftPeer,
+  type Why,
+  whySchema,
+} from '@muster/contracts';
+import { bearer, type ClientTls, exchange, type HttpAnswer } from '@muster/net';
+import type { z } from 'zod';
 
 const ANSWER_MS_MAX = 1000;
 const ANSWER_BYTES_MAX = 256 * 1024;
@@ -12,6 +23,12 @@ export interface PeerViewsOptions {
   readonly peers: () => readonly Pick<RaftPeer, 'nodeId' | 'httpUrl'>[];
   readonly token: () => string | undefined;
   readonly tls: ClientTls;
+}
+
+export interface PeerAnswers<T> {
+  readonly answers: readonly T[];
+  /** False if a coordinator has said neither yes nor no. */
+  readonly isComplete: boolean;
 }
 
 export class PeerViews {
@@ -37,6 +54,32 @@ export class PeerViews {
     return clusterProblemsSchema.parse(await this.read(`${httpUrl}/cluster/problems`, PROBLEMS_BYTES_MAX)).problems;
   }
 
+  recordsOf(problem: ProblemQuery): Promise<PeerAnswers<Problem>> {
+    return this.askAbout(problem, '/cluster/problems/record', problemSchema);
+  }
+
+  chartsOf(problem: ProblemQuery): Promise<PeerAnswers<Performance>> {
+    return this.askAbout(problem, '/cluster/performance', performanceSchema);
+  }
+
+  private async askAbout<T>(
+    { key, openedAtUnixMs }: ProblemQuery,
+    path: string,
+    schema: z.ZodType<T>,
+  ): Promise<PeerAnswers<T>> {
+    const query = { key, ...(openedAtUnixMs !== undefined && { opened: String(openedAtUnixMs) }) };
+    const results = await Promise.allSettled(
+      this.options.peers().map(async ({ httpUrl }) => {
+        const { status, text } = await this.get(httpUrl + path, PROBLEMS_BYTES_MAX, query);
+        return status === 404 ? [] : [schema.parse(JSON.parse(text))];
+      }),
+    );
+    return {
+      answers: results.flatMap((result) => (result.status === 'fulfilled' ? result.value : [])),
+      isComplete: results.every(({ status }) => status === 'fulfilled'),
+    };
+  }
+
   private ask(nodeId: string): Promise<{ readonly coordinatorId: string; readonly why: Why | null }[]> {
     return Promise.all(
       this.options.peers().map(async (peer) => ({
@@ -53,12 +96,15 @@ export class PeerViews {
   }
 
   private async read(url: string, bytesMax: number): Promise<unknown> {
-    const { text } = await exchange(`${url}?consistency=stale`, {
+    return JSON.parse((await this.get(url, bytesMax)).text);
+  }
+
+  private get(url: string, bytesMax: number, query: Record<string, string> = {}): Promise<HttpAnswer> {
+    return exchange(`${url}?${new URLSearchParams({ ...query, consistency: 'stale' }).toString()}`, {
       headers: bearer(this.options.token()),
       tls: this.options.tls.connect(),
       timeoutMs: ANSWER_MS_MAX,
       bytesMax,
     });
-    return JSON.parse(text);
   }
 }

@@ -1,5 +1,6 @@
 /** Metrics of problems and of their delivery. */
 import type { Problem, Silence } from '@muster/contracts';
+import { sumBy } from '@muster/reports';
 import { Counter, Gauge, type Registry } from 'prom-client';
 
 interface Observed {
@@ -61,6 +62,25 @@ export function observeProblems(
     for (const outcome of ['delivered', 'failed']) attempts.inc({ receiver, outcome }, 0);
     return (outcome) => attempts.inc({ receiver, outcome });
   };
+}
+
+export function observeRecords(registry: Registry, records: () => readonly { readonly bytes: number }[]): void {
+  new Gauge({
+    name: 'coordinator_problem_records',
+    help: 'Records of closed problems on the disk of this coordinator.',
+    registers: [registry],
+    collect() {
+      this.set(records().length);
+    },
+  });
+  new Gauge({
+    name: 'coordinator_problem_records_bytes',
+    help: 'The size of those records, with their charts.',
+    registers: [registry],
+    collect() {
+      this.set(sumBy(records(), ({ bytes }) => bytes));
+    },
+  });
 }
 
 function observeEach(registry: Registry, named: () => readonly Problem[]): void {

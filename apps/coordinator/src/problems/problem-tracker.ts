@@ -1,6 +1,6 @@
 /** Keeps one problem state up to date with the findings. */
 import type { Logger } from '@muster/contracts';
-import { type ProblemState, type ProblemEdit, erasure, type StepState, withPresent } from '@muster/problems';
+import { type ProblemState, type ProblemEdit, erasure, Peaks, type StepState, withPresent } from '@muster/problems';
 import { AppError } from '@muster/service-host';
 import type { ProblemStore } from './problem-store.js';
 
@@ -65,17 +65,18 @@ export class ProblemTracker {
   }
 
   /** Resolves with the number of problems, or with null if it must be tried again. A `key` of null means all. */
-  async eraseTexts(key: string | null, reason: string): Promise<number | null> {
+  async eraseTexts(key: string | null, reason: string, nowUnixMs: number): Promise<number | null> {
     // Both this and `take` write whole problems, so one would undo the other.
     if (this.isWriting) return null;
     const { store, logger, stepState } = this.options;
-    const { edits, erasedCount } = erasure(store.state, key);
+    const { edits, erasedCount } = erasure(store.state, key, nowUnixMs);
     if (edits.length === 0) return 0;
     this.isWriting = true;
     const isWritten = await store.write(edits);
     this.isWriting = false;
     if (!isWritten) return null;
     stepState.present = stepState.present.filter((one) => key !== null && one.key !== key);
+    stepState.peaks = new Peaks();
     logger.info({ problem: key, erasedCount, reason }, 'the texts of problems were erased');
     return erasedCount;
   }

@@ -138,6 +138,11 @@ export class ProblemWatch {
     return cluster.leaderState().isLeader && cluster.status().hasQuorum;
   }
 
+  /** The closed problems about a lost majority, which only this coordinator knows. */
+  get closedAlone(): readonly Problem[] {
+    return this.alone.stored.closed;
+  }
+
   async start(): Promise<void> {
     await this.saved.restore();
     this.timer = this.options.clock.every(TICK_MS, () => void this.tick().catch(this.onError));
@@ -156,10 +161,6 @@ export class ProblemWatch {
     const { problems, closed, mutes } = listed(state, nowUnixMs);
     const alone = withoutMajority(this.options, this.startedUnixMs, nowUnixMs);
     const own = alone ?? this.lastingNotCounted(nowUnixMs);
-    const addLinks = (problem: Problem): Problem => {
-      const links = this.linksOf(problem);
-      return links.length === 0 ? problem : { ...problem, links };
-    };
     return {
       hasQuorum: alone === null,
       problems: [
@@ -167,15 +168,20 @@ export class ProblemWatch {
           ? this.peerTrouble.problems(this.options.raft.status())
           : [{ ...own, measuredAtUnixMs: Math.round(nowUnixMs) }]),
         ...withMeasuringTimes(problems, this.options.inputs.state),
-      ].map(addLinks),
+      ].map((problem) => this.withLinks(problem)),
       omittedCount: this.agreed.omittedCount,
       closed: [...listed(this.alone.state, nowUnixMs).closed, ...closed]
-        .map(addLinks)
+        .map((problem) => this.withLinks(problem))
         .sort((a, b) => (b.closedAtUnixMs ?? 0) - (a.closedAtUnixMs ?? 0)),
       mutes,
       silences: listedSilences(state, nowUnixMs),
       receivers: [...this.notifiers, ...this.alive].map(({ status }) => status),
     };
+  }
+
+  withLinks(problem: Problem): Problem {
+    const links = this.linksOf(problem);
+    return links.length === 0 ? problem : { ...problem, links };
   }
 
   recording(query: PageQuery): RecordingPage {
@@ -187,7 +193,7 @@ export class ProblemWatch {
 
   /** Like that of the tracker. The recording holds the same texts. */
   async eraseTexts(key: string | null, reason: string): Promise<number | null> {
-    const erasedCount = await this.agreed.eraseTexts(key, reason);
+    const erasedCount = await this.agreed.eraseTexts(key, reason, this.options.clock.nowUnixMs());
     if (erasedCount || key === null) this.options.inputs.eraseRecording();
     return erasedCount;
   }

@@ -18,14 +18,17 @@ import { Leases } from '../leases/leases.js';
 import { LeasesModule } from '../leases/leases.module.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
 import { RecordingModule } from '../recording/recording.module.js';
+import { ReportsModule } from '../reports/reports.module.js';
 import { ProblemWatch } from './problem-watch.js';
 import { ProblemsController } from './problems.controller.js';
+import { ProblemRecords } from './records/problem-records.js';
 import { RestartWatch, restartWatchOf } from './restart-watch.js';
 
 @Module({
-  imports: [ConsumerGroupsModule, DetectionModule, LeaderModule, LeasesModule, RecordingModule],
+  imports: [ConsumerGroupsModule, DetectionModule, LeaderModule, LeasesModule, RecordingModule, ReportsModule],
   controllers: [ProblemsController],
   providers: [
+    ProblemRecords,
     {
       provide: RestartWatch,
       inject: [SERVICE_CONFIG, SERVICE_HOST, Cluster, RAFT_CONTROL, TIMERS],
@@ -87,7 +90,7 @@ import { RestartWatch, restartWatchOf } from './restart-watch.js';
         }),
     },
   ],
-  exports: [ProblemWatch, RestartWatch],
+  exports: [ProblemRecords, ProblemWatch, RestartWatch],
 })
 export class ProblemsModule implements OnApplicationBootstrap, OnModuleDestroy {
   constructor(private readonly watch: ProblemWatch) {}

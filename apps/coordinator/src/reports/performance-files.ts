@@ -1,8 +1,8 @@
-/** The history of performance on disk: a file for each ten minutes, and one each for annotations and snapshots. */
+/** The history of performance on disk: a file for each ten minutes, and one for annotations. */
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Annotations, PerformanceHistory, Slot, Snapshot } from '@muster/charts';
-import { errorKindSchema, performanceSchema, rolloutMarkSchema } from '@muster/contracts';
+import type { Annotations, PerformanceHistory, Slot } from '@muster/charts';
+import { errorKindSchema, rolloutMarkSchema } from '@muster/contracts';
 import { z } from 'zod';
 import { JsonLinesFile } from './json-lines-file.js';
 
@@ -24,13 +24,8 @@ const ANNOTATIONS = new JsonLinesFile<Annotations>(
     rollouts: z.array(rolloutMarkSchema),
   }),
 );
-const SNAPSHOTS = new JsonLinesFile<Snapshot>(
-  { kind: 'muster-snapshots', format: 1 },
-  z.object({ id: z.string(), performance: performanceSchema }),
-);
 
 export class PerformanceFiles {
-  private savedSnapshots = '';
   /** A cluster whose members report no work writes nothing. */
   private isUsed = false;
 
@@ -53,7 +48,7 @@ export class PerformanceFiles {
 
   async save(hasWork: boolean): Promise<void> {
     const { history, folder } = this;
-    const { series, snapshots, annotations } = history;
+    const { series, annotations } = history;
     if (!(this.isUsed ||= hasWork || annotations.size > 0)) return;
     await mkdir(folder, { recursive: true, mode: 0o700 });
     // The oldest first, so that a full disk gets room.
@@ -66,16 +61,12 @@ export class PerformanceFiles {
       });
     }
     await ANNOTATIONS.write(join(folder, 'annotations.gz'), history.storedAnnotations());
-    const ids = [...snapshots.keys()].join();
-    if (ids !== this.savedSnapshots) await SNAPSHOTS.write(join(folder, 'snapshots.gz'), [...snapshots.values()]);
-    this.savedSnapshots = ids;
   }
 
   private async read(name: string): Promise<void> {
-    const [path, { series, annotations, snapshots }] = [join(this.folder, name), this.history];
+    const [path, { series, annotations }] = [join(this.folder, name), this.history];
     if (name.endsWith('.gz.new')) await rm(path);
     if (name === 'annotations.gz') for (const one of await ANNOTATIONS.read(path)) annotations.set(one.key, one);
-    if (name === 'snapshots.gz') for (const one of await SNAPSHOTS.read(path)) snapshots.set(one.id, one);
     if (!/^\d+\.gz$/.test(name)) return;
     const slots = await BLOCK.read(path).catch((error: unknown) => {
       // The next save replaces or removes it.

@@ -1,16 +1,9 @@
 /** Feeds the history of performance, and runs its queries one at a time, in slices that leave room for heartbeats. */
-import { messageOf, type Timer, TIMERS, type Timers } from '@muster/base';
-import {
-  attributed,
-  dueForSnapshot,
-  keepSnapshot,
-  type PerformanceFacts,
-  performanceOf,
-  performanceOfProblem,
-} from '@muster/charts';
+import { type Timer, TIMERS, type Timers } from '@muster/base';
+import { attributed, type PerformanceFacts, performanceOf, performanceOfProblem } from '@muster/charts';
 import type { PerformanceRequest } from '@muster/cluster-api';
-import type { Performance } from '@muster/contracts';
-import { AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import type { Performance, Problem } from '@muster/contracts';
+import { AppError } from '@muster/service-host';
 import { Inject, Injectable, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
@@ -31,7 +24,6 @@ export class PerformanceViews implements OnModuleInit, OnModuleDestroy {
   constructor(
     private readonly inputs: ProblemInputs,
     private readonly cluster: Cluster,
-    @Inject(SERVICE_HOST) private readonly host: Pick<ServiceHost, 'logger'>,
     @Inject(TIMERS) private readonly timers: Timers,
   ) {}
 
@@ -50,36 +42,31 @@ export class PerformanceViews implements OnModuleInit, OnModuleDestroy {
     for (const timer of this.timersInUse) timer.cancel();
   }
 
-  async answer(request: PerformanceRequest): Promise<Performance> {
-    const id = JSON.stringify(request);
+  ofSubject({ key, row, minutes = 60, until = Infinity }: PerformanceRequest): Promise<Performance> {
+    return this.answer(JSON.stringify([key, row, minutes, until]), (facts) => {
+      const untilUnixMs = Math.min(until, facts.nowUnixMs);
+      return performanceOf({ key, row, fromUnixMs: Math.max(0, untilUnixMs - 60_000 * minutes), untilUnixMs }, facts);
+    });
+  }
+
+  ofProblem(problem: Problem): Promise<Performance> {
+    return this.answer(`${problem.openedAtUnixMs} ${problem.key}`, (facts) => performanceOfProblem(problem, facts));
+  }
+
+  private async answer(
+    id: string,
+    query: (facts: PerformanceFacts) => Generator<void, Performance>,
+  ): Promise<Performance> {
     const shared = this.waiting.get(id);
     if (shared !== undefined) return shared;
     if (this.waiting.size >= WAITING_MAX)
       throw new AppError('OVERLOADED', `${WAITING_MAX} queries for charts wait already: try again in a second`, {
         statusCode: 503,
       });
-    const answer = this.last.then(() => this.run(this.queryOf(request))).finally(() => this.waiting.delete(id));
+    const answer = this.last.then(() => this.run(query(this.facts()))).finally(() => this.waiting.delete(id));
     this.waiting.set(id, answer);
     this.last = answer.catch(() => undefined);
     return answer;
-  }
-
-  private queryOf({
-    key,
-    row,
-    minutes = 60,
-    until = Infinity,
-    opened,
-  }: PerformanceRequest): Generator<void, Performance> {
-    const facts = this.facts();
-    const untilUnixMs = Math.min(until, facts.nowUnixMs);
-    if (opened === undefined)
-      return performanceOf({ key, row, fromUnixMs: Math.max(0, untilUnixMs - 60_000 * minutes), untilUnixMs }, facts);
-    const { open, closed } = this.cluster.problemState;
-    const problem = [...open, ...closed].find((one) => one.key === key && one.openedAtUnixMs === opened);
-    if (problem === undefined)
-      throw new AppError('NOT_FOUND', 'no problem with that key and opening time is kept', { statusCode: 404 });
-    return performanceOfProblem(problem, facts);
   }
 
   private async run(query: Generator<void, Performance>): Promise<Performance> {
@@ -98,12 +85,6 @@ export class PerformanceViews implements OnModuleInit, OnModuleDestroy {
     const { history, members, reports, nowUnixMs } = this.facts();
     history.sample(members, reports, nowUnixMs);
     history.annotate(members, reports, nowUnixMs);
-    const due = dueForSnapshot(history, this.cluster.problemState.closed, nowUnixMs);
-    if (due === undefined || this.waiting.size > 0) return;
-    this.answer({ key: due.key, opened: due.openedAtUnixMs }).then(
-      (answer) => keepSnapshot(history, due, answer),
-      (error: unknown) => this.host.logger.debug({ reason: messageOf(error) }, 'the chart of a problem was not kept'),
-    );
   }
 
   private facts(): PerformanceFacts {

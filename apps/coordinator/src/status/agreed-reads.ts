@@ -16,6 +16,7 @@ import {
   type PastQuery,
   type PerformanceRequest,
   problemHistoryQuery,
+  type ProblemQuery,
   queryOf,
   refuseForeign,
   sinceOf,
@@ -36,6 +37,7 @@ import { RAFT_CONTROL, type RaftControl } from '../leader/raft-control.js';
 import { Reads } from '../leader/reads.js';
 import { Leases } from '../leases/leases.js';
 import { ProblemWatch } from '../problems/problem-watch.js';
+import { ProblemRecords, type Reach } from '../problems/records/problem-records.js';
 import { PerformanceViews } from '../reports/performance-views.js';
 import { ReportViews } from '../reports/report-views.js';
 import { Streams } from './streams.js';
@@ -51,6 +53,7 @@ export class AgreedReads implements ClusterReads {
     private readonly atLeader: AtLeader,
     private readonly consumerGroups: GroupWatch,
     private readonly problemWatch: ProblemWatch,
+    private readonly records: ProblemRecords,
     private readonly heldLeases: Leases,
     private readonly reports: ReportViews,
     private readonly charts: PerformanceViews,
@@ -91,7 +94,12 @@ export class AgreedReads implements ClusterReads {
 
   /** Each coordinator has its own history, and a page must not jump between them. */
   async performance(request: ClusterRequest, query: PerformanceRequest): Promise<object> {
-    return this.ratherAtLeader<object>(request, () => this.charts.answer(query));
+    const { key, opened } = query;
+    return this.ratherAtLeader<object>(request, () =>
+      opened === undefined
+        ? this.charts.ofSubject(query)
+        : this.records.findCharts({ key, openedAtUnixMs: opened }, reachOf(request)),
+    );
   }
 
   history(request: ClusterRequest): Promise<object> {
@@ -117,6 +125,10 @@ export class AgreedReads implements ClusterReads {
     return this.ratherAtLeader(request, () =>
       problemHistory(this.problemWatch.agreed.state, query, this.timers.nowUnixMs()),
     );
+  }
+
+  problemRecord(request: ClusterRequest, query: ProblemQuery): Promise<object> {
+    return this.ratherAtLeader<object>(request, () => this.records.find(query, reachOf(request)));
   }
 
   /** Only the leader evaluates problems. */
@@ -195,6 +207,8 @@ export class AgreedReads implements ClusterReads {
     );
   }
 }
+
+const reachOf = (request: ClusterRequest): Reach => (queryOf(request, 'consistency') === 'stale' ? 'own' : 'all');
 
 function known<T>(nodeId: string, found: T | null): T {
   if (found === null) throw unknownMember(nodeId);

@@ -50,11 +50,14 @@ export function Ago({
 export function Moment({
   unixMs,
   className,
+  hasSeconds = false,
 }: {
   readonly unixMs: number;
   readonly className?: string | undefined;
+  /** Shows the seconds of an earlier day too. */
+  readonly hasSeconds?: boolean;
 }): ReactNode {
-  const text = useEachSecond(() => (isToday(unixMs) ? formatClock : formatDayAndMinute)(unixMs));
+  const text = useEachSecond(() => (hasSeconds || isToday(unixMs) ? formatMoment : formatDayAndMinute)(unixMs));
   return (
     <time className={className} dateTime={new Date(unixMs).toISOString()} title={FULL.format(unixMs)}>
       {text}

@@ -1,6 +1,13 @@
 /** Carries out operator actions on a shared backend. Responses match those of coordinators. */
 import type { BackendView } from '@muster/backend-membership';
-import { isCarriedOut, parseMemberOrder, PAST_TENSE, stillBeats, unknownMember } from '@muster/cluster-api';
+import {
+  isCarriedOut,
+  parseMemberOrder,
+  PAST_TENSE,
+  refuseOutdatedUndo,
+  stillBeats,
+  unknownMember,
+} from '@muster/cluster-api';
 import { OPERATOR_ACTIONS, type OperatorResult } from '@muster/contracts';
 import { listOperatorSteps } from '@muster/membership';
 import { AppError } from '@muster/service-host';
@@ -21,6 +28,7 @@ export async function carryOut(view: BackendView, path: string, body: unknown): 
   if (before === null || record === undefined) throw unknownMember(nodeId);
   const beatsOnMs = action === 'forget' ? view.beatsOnMs(nodeId) : null;
   if (beatsOnMs !== null) throw stillBeats(nodeId, beatsOnMs);
+  refuseOutdatedUndo(order, view.members);
   const steps = listOperatorSteps(order, record, view.members);
   const doubt = `it is not known whether ${nodeId} was ${PAST_TENSE[action]}`;
   const changed =

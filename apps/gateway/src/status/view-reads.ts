@@ -80,6 +80,10 @@ export class ViewReads implements ClusterReads {
     return this.passOn(request);
   }
 
+  problemRecord(request: ClusterRequest): Promise<object> {
+    return this.passOn(request);
+  }
+
   recording(request: ClusterRequest): Promise<object> {
     return this.passOn(request);
   }

@@ -61,6 +61,7 @@ export function overviewWithoutCoordinators(path: string, status: ClusterStatus,
     case '/cluster/problems':
       return problemsFrom(status, null);
     case '/cluster/problems/history':
+    case '/cluster/problems/record':
       throw new AppError('CONFLICT', 'the history of problems needs coordinators, and this cluster has none', {
         statusCode: 409,
       });

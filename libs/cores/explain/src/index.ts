@@ -82,7 +82,15 @@ export {
 } from './problem-lookup.js';
 export { problemMarkdown, formatReturns } from './problem-markdown.js';
 export { affectedName, affectedTree, type Branch, rootOf } from './problem-tree.js';
-export { describeLostWork, formatEnd, formatLostWork, isAccepted, measureLastedMs } from './problem-end.js';
+export {
+  describeLostWork,
+  formatEnd,
+  formatLostWork,
+  isAccepted,
+  listTimeline,
+  measureLastedMs,
+  measurePeriod,
+} from './problem-end.js';
 export * from './performance.js';
 export { describeAcknowledgement, describeOverlap, describeSentAlerts, listReceiverNames } from './silences.js';
 export { findTimeZoneFault, formatUtcOffset, TimeZone } from './time-zones.js';

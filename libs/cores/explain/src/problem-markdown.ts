@@ -4,7 +4,7 @@ import { formatCount, formatSeconds, plain } from '@muster/wording';
 import { splitAdvice } from './advice.js';
 import { symptomTitles } from './affected.js';
 import { affectedName, affectedTree, type Branch, rootOf } from './problem-tree.js';
-import { describeLostWork, measureLastedMs } from './problem-end.js';
+import { describeLostWork, listTimeline, measureLastedMs, measurePeriod } from './problem-end.js';
 
 /** Words that GitHub and others would turn into a link or a mention, escaped or not. */
 const LINKED = /:\/\/|www\.|@|#\d/i;
@@ -40,13 +40,14 @@ export const formatReturns = ({ count, pauseMs }: NonNullable<Problem['returns']
 
 /** `isoOf` formats a time as ISO 8601 in UTC. */
 export function problemMarkdown(problem: Problem, isoOf: (unixMs: number) => string): string {
-  const { openedAtUnixMs, closedAtUnixMs, partOf, returns, nodeIds, memberCount, timeline = [] } = problem;
+  const { openedAtUnixMs, closedAtUnixMs, partOf, returns, nodeIds, memberCount } = problem;
   const moment = (unixMs: number): string => `${isoOf(unixMs).slice(0, 19).replace('T', ' ')} UTC`;
   const root = rootOf(problem);
+  const { startedAtUnixMs, endedAtUnixMs } = measurePeriod(problem);
   const end =
     closedAtUnixMs === undefined
       ? 'not yet'
-      : `${moment(closedAtUnixMs)}${problem.lastedMs === undefined ? ', after' : '; it lasted'} ${formatSeconds(measureLastedMs(problem))}`;
+      : `${moment(endedAtUnixMs)}, after ${formatSeconds(measureLastedMs(problem))}`;
   const more = memberCount > nodeIds.length ? ` and ${formatCount(memberCount - nodeIds.length, 'other')}` : '';
   const facts = [
     [root?.label, root?.name],
@@ -54,8 +55,9 @@ export function problemMarkdown(problem: Problem, isoOf: (unixMs: number) => str
     ['Severity', problem.severity],
     ['Impact', problem.impact],
     ['Lost in total', problem.lostWork && describeLostWork(problem.lostWork)],
-    ['Started', moment(openedAtUnixMs)],
+    ['Started', moment(closedAtUnixMs === undefined ? openedAtUnixMs : startedAtUnixMs)],
     partOf === undefined ? ['Resolved', end] : ['Merged', `into ${partOf} at ${end}`],
+    ['Acknowledged by', problem.acknowledged?.by],
     ['Came back', returns && formatReturns(returns)],
     ['Members', nodeIds.length === 0 ? '' : nodeIds.join(', ') + more],
     ['Key', problem.key],
@@ -73,7 +75,7 @@ export function problemMarkdown(problem: Problem, isoOf: (unixMs: number) => str
     ...section('Affected', affectedTree(problem).flatMap(branchLines)),
     ...section(
       'Timeline',
-      timeline.map(({ atUnixMs, text }) => `- ${moment(atUnixMs)}: ${escaped(text)}`),
+      listTimeline(problem).map(({ atUnixMs, text }) => `- ${moment(atUnixMs)}: ${escaped(text)}`),
     ),
   ].join('\n');
 }

@@ -14,7 +14,7 @@ export {
 } from './state/problem-state.js';
 export { GRACE_MS_DEFAULT, problemsOfView } from './step/of-view.js';
 export { logName } from './state/log-name.js';
-export { erasure, redacted } from './state/quoted-texts.js';
+export { eraseTexts, erasure, redacted } from './state/quoted-texts.js';
 export { type Findings, listed, openKeys, review, withPresent } from './state/review.js';
 export { type Facts, MAJORITY_KEY, type Outage, type Watched } from './input/facts.js';
 export { type Finding } from './verdict/verdict.js';
@@ -51,4 +51,13 @@ export { resolveProblem } from './state/resolution.js';
 export { LIMIT_KEY_PREFIX } from './symptoms/of-limits.js';
 export type { Restart } from './input/facts.js';
 export { rankSeverity } from './severity/severity.js';
-export type { TrackedProblem } from './state/conditions.js';
+export {
+  hasPaged,
+  isErased,
+  isRecordExpired,
+  listSurplusRecords,
+  RECORD_LIMITS,
+  type RecordSummary,
+} from './state/records.js';
+export { Peaks } from './state/peaks.js';
+export { removeTrackingFields, type TrackedProblem } from './state/conditions.js';

@@ -4,9 +4,9 @@
  * @slow
  */
 import {
+  areChartsComplete,
   attributed,
-  dueForSnapshot,
-  keepSnapshot,
+  chooseChartsToKeep,
   PerformanceHistory,
   performanceOf,
   performanceOfProblem,
@@ -141,7 +141,7 @@ test.each([
   expect(rolloutSentencesOf(lastRollout!).join(' ')).toMatch(words);
 });
 
-test('a problem charts the route that shows it, and keeps that for longer than a day', () => {
+test('a problem charts the route that shows it, and that is what its record keeps', () => {
   const withIdle = (idleMs: number, seconds: number) => (
     does(queries(2), queries(2, 'GET /b'), { route: 'GET /c', idleMs }),
     run(seconds)
@@ -149,16 +149,18 @@ test('a problem charts the route that shows it, and keeps that for longer than a
   withIdle(5, 100);
   withIdle(900, 100);
   withIdle(5, 300);
-  const problem = dueForSnapshot(history, world.current.closed, world.nowUnixMs)!;
-  keepSnapshot(history, problem, finish(performanceOfProblem(problem, facts())));
-  skip(2000);
-  const { total, lines } = finish(performanceOfProblem(problem, facts()));
+  const problem = world.current.closed[0]!;
+  const kept = chooseChartsToKeep([finish(performanceOfProblem(problem, facts()))])!;
+  const { total, lines } = kept;
   expect([total.name, Math.max(...known(lines.otherMs)), known(lines.otherMs).at(-1)]).toEqual([
     'GET /c',
     near(900),
     near(5),
   ]);
-  expect(dueForSnapshot(history, world.current.closed, world.nowUnixMs)).toBeUndefined();
+  expect(areChartsComplete(problem, world.nowUnixMs)).toBe(true);
+  skip(2000);
+  const expired = finish(performanceOfProblem(problem, facts()));
+  expect([chooseChartsToKeep([expired]), chooseChartsToKeep([expired, kept])]).toEqual([undefined, kept]);
 });
 
 test('errors of one kind share a line, whose message is neither stored nor left by an erasure', () => {

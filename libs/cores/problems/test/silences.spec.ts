@@ -209,7 +209,9 @@ describe('an expected symptom', () => {
   });
 
   test('an expected symptom loses its path in an erasure, as the history does', () => {
-    expect(JSON.stringify(edited(world.state, erasure(world.state, SHOP).edits))).not.toContain('/export');
+    expect(JSON.stringify(edited(world.state, erasure(world.state, SHOP, world.nowUnixMs).edits))).not.toContain(
+      '/export',
+    );
   });
 });
 

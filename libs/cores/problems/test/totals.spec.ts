@@ -124,7 +124,9 @@ test('erasing texts also erases the paths in the titles that were sent', () => {
   const world = createShop();
   play(world, [BROKEN, 60]);
   expect(JSON.stringify(world.current.told)).toContain('/cart');
-  const entries = erasure(world.current, null).edits.flatMap((edit) => (edit.kind === 'told' ? edit.told : []));
+  const entries = erasure(world.current, null, world.nowUnixMs).edits.flatMap((edit) =>
+    edit.kind === 'told' ? edit.told : [],
+  );
   expect(entries).toHaveLength(1);
   expect(JSON.stringify(entries)).not.toContain('/cart');
 });

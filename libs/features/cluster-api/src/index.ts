@@ -60,3 +60,5 @@ export {
 } from './http/registrations.controller.js';
 export { type PerformanceRequest } from './queries/performance-query.js';
 export { problemHistoryQuery } from './queries/problem-history-query.js';
+export type { ProblemQuery } from './queries/problem-query.js';
+export { refuseOutdatedUndo } from './events/undo.js';

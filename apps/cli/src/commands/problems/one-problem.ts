@@ -1,6 +1,6 @@
 /** `muster problems KEY`: one problem, open or closed, with its timeline. */
 import { findProblem, hasKey, plain, problemMarkdown, formatEnd } from '@muster/explain';
-import { readProblems } from '../../cluster-client/problems-client.js';
+import { readProblemRecord, readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
@@ -22,11 +22,13 @@ export async function runProblem(context: CliContext, options: ProblemOptions): 
   const { terminal } = context;
   const { openedAtUnixMs } = options;
   const command = (args: string): string => sameCluster(terminal.command, args, options);
-  const answer = await readProblems(urlsFor(context, options), tokenFor(context, options));
+  const [urls, token] = [urlsFor(context, options), tokenFor(context, options)];
+  const answer = await readProblems(urls, token);
   const among = options.closed ? { ...answer, problems: [] } : answer;
   const key = keyToShow(options.key.trim(), among);
-  const problem = findProblem(among, key, openedAtUnixMs);
-  if (problem === undefined) {
+  const query = { key, ...(openedAtUnixMs !== undefined && { opened: String(openedAtUnixMs) }) };
+  const problem = findProblem(among, key, openedAtUnixMs) ?? (await readProblemRecord(urls, token, query));
+  if (problem === undefined || (options.closed && problem.closedAtUnixMs === undefined)) {
     const when = openedAtUnixMs === undefined ? '' : ` that opened at ${formatMoment(openedAtUnixMs)}`;
     const list = command('problems --closed');
     throw new CliError(

@@ -14,14 +14,23 @@ import { type Attempt, describePresent, type Marked, newestOf, type Step, undoSt
 interface Plan extends Omit<Attempt, 'outcome'> {
   readonly steps: readonly Step[];
   readonly reason: string;
+  /** The log index of the action that the steps take back. */
+  readonly undoes?: number | undefined;
 }
 
 /** Stops at the first step that is not done. */
-async function attempt({ before, action, steps, reason }: Plan): Promise<Attempt[]> {
+async function attempt({ before, action, steps, reason, undoes }: Plan): Promise<Attempt[]> {
   let outcome: Outcome<OperatorResult> | undefined;
+  let latest = undoes;
   for (const { action: route, keep } of steps) {
-    outcome = await act(`/cluster/members/${encodeURIComponent(before.nodeId)}/${route}`, { reason, keep });
+    outcome = await act(`/cluster/members/${encodeURIComponent(before.nodeId)}/${route}`, {
+      reason,
+      keep,
+      undoes: latest,
+    });
     if (outcome.kind !== 'done') break;
+    // The second step of an undo follows the first, and nothing may have come between them.
+    latest &&= outcome.value.index;
   }
   return outcome === undefined ? [] : [{ before, action, outcome }];
 }
@@ -104,7 +113,13 @@ function Result({ of, onUndo }: ResultProps): ReactNode {
     .filter(({ outcome }) => outcome.kind === 'done' || (outcome.kind === 'unknown' && isLive))
     .map((made) => [made, newestOf(made, live.get(made.before.nodeId))] as const);
   const undo = known
-    .map(([made, now]) => ({ before: made.before, action: null, steps: undoStepsOf(made, now), reason: '' }))
+    .map(([made, now]) => ({
+      before: made.before,
+      action: null,
+      steps: undoStepsOf(made, now),
+      reason: '',
+      undoes: made.outcome.kind === 'done' ? made.outcome.value.index : undefined,
+    }))
     .filter(({ steps }) => steps.length > 0);
   const failed = Map.groupBy(of ?? [], ({ outcome }) => (outcome.kind === 'refused' ? outcome.message : outcome.kind));
   return (
@@ -121,7 +136,7 @@ function Result({ of, onUndo }: ResultProps): ReactNode {
           <>
             {' '}
             <Button kind="plain" onClick={() => onUndo(undo)}>
-              Undo
+              Undo {of?.[0]?.action}
             </Button>
           </>
         )}

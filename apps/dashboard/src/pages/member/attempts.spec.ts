@@ -21,14 +21,12 @@ test.each<[Attempt['action'], MemberMark[], MemberMark[], string]>([
   ['uncordon', ['draining'], ['cordoned'], ''],
   ['evict', [], [], ''],
 ])('%s of a member with %j that now has %j is undone by "%s"', (action, before, now, steps) => {
-  for (const outcome of [done(true), { kind: 'unknown', message: '' } as const]) {
-    const found = undoStepsOf({ before: member(before), action, outcome }, member(now));
-    expect(found.map((step) => Object.values(step).join(' ')).join(', ')).toBe(steps);
-  }
+  const found = undoStepsOf({ before: member(before), action, outcome: done(true) }, member(now));
+  expect(found.map((step) => Object.values(step).join(' ')).join(', ')).toBe(steps);
 });
 
-test('an action that was refused, or that somebody else was quicker with, has no undo', () => {
-  for (const outcome of [done(false), { kind: 'refused', message: '' } as const])
+test('an action that was refused, whose outcome is unknown, or that somebody else was quicker with, has no undo', () => {
+  for (const outcome of [done(false), { kind: 'refused', message: '' }, { kind: 'unknown', message: '' }] as const)
     expect(undoStepsOf({ before: member([]), action: 'cordon', outcome }, member(['cordoned']))).toEqual([]);
 });
 

@@ -31,11 +31,11 @@ export const newestOf = ({ outcome }: Attempt, live: Marked | undefined): Marked
     : live;
 
 /**
- * The steps that restore the marks from before. They take back only what this attempt has changed and what still
- * holds, so an undo never lifts a mark that somebody else has set.
+ * The steps that restore the marks from before. Only an action that is known to have changed the member has any, because
+ * the request must name it. The coordinator then refuses the undo if a later action has changed the member.
  */
 export function undoStepsOf({ before, action, outcome }: Attempt, now: Marked | undefined): Step[] {
-  if (now === undefined || outcome.kind === 'refused' || (outcome.kind === 'done' && !outcome.value.changed)) return [];
+  if (now === undefined || outcome.kind !== 'done' || !outcome.value.changed) return [];
   const [had, has] = [marksOf(before), marksOf(now)];
   if (action === 'uncordon') {
     const isRunning = now.status !== 'DOWN' && now.status !== 'LEFT' && now.status !== 'LEAVING';

@@ -19,3 +19,17 @@ export function headingOf(problem: Problem): HeadingTexts {
   const headline = `Resolved after ${formatSeconds(measureLastedMs(problem))}: ${title}.`;
   return { title: `Resolved: ${title}`, headline, lead };
 }
+
+/** `unknown`: the coordinators have said that they keep no such problem. `unreadable`: they have said nothing. */
+export type Absence = 'unknown' | 'unreadable';
+
+export const MISSING_HEADINGS: Readonly<Record<Absence, Omit<HeadingTexts, 'title'>>> = {
+  unknown: {
+    headline: 'No such problem is known.',
+    lead: 'A problem is kept while it is open, and for 30 days after it has closed.',
+  },
+  unreadable: {
+    headline: 'This problem cannot be read right now.',
+    lead: 'It may still be open. The coordinators are not answering, and this page keeps asking.',
+  },
+};

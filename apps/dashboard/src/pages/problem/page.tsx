@@ -4,12 +4,12 @@ import {
   affectedIn,
   asSentence,
   briefly,
-  findProblem,
   formatCount,
   formatReturns,
   stateOf,
   stateWord,
   hasKey,
+  measurePeriod,
 } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link, useSearchParams } from 'wouter';
@@ -24,6 +24,7 @@ import { ProblemCharts, useProblemPerformance } from '../../parts/performance/ch
 import { ClosedProblems, FigureAge } from '../../parts/problems.js';
 import rows from '../../parts/problems.module.css';
 import { Shape } from '../../parts/shape.js';
+import { noteOf } from '../../parts/silences/texts.js';
 import { Ago, formatDayAndClock, Moment } from '../../parts/time.js';
 import { GroupTrends, ServiceTrends } from '../../parts/trends.js';
 import { PAGE } from '../../paths.js';
@@ -31,40 +32,24 @@ import { Callers } from '../service/observed.js';
 import { hasOldFigures } from '../service/status.js';
 import styles from './page.module.css';
 import { Path } from './path.js';
-import { logsOf, placesOf, placesOfKey, type Place } from './places.js';
+import { Places } from './place-list.js';
+import { logsOf, placesOf } from './places.js';
 import { CopyMarkdown, Timeline } from './post-mortem.js';
 import { headingOf } from './heading.js';
 import { helpSectionOf } from './help.js';
+import { MissingProblem } from './missing.js';
 import { scopeOf } from './receiver-scope.js';
 import { ProblemActions, ProblemSilences } from './silencing.js';
 import { Summary } from './summary.js';
+import { useProblem } from './use-problem.js';
 
 export function ProblemPage(): ReactNode {
   const [params] = useSearchParams();
   const [key, opened] = [params.get('key') ?? '', params.get('opened')];
   const value = useProblems();
-  const problem = value && findProblem(value, key, opened === null ? undefined : Number(opened));
-  if (value === undefined) return <Page title="Problem" headline="Problem" />;
-  if (problem === undefined)
-    return (
-      <Page
-        title="Problem"
-        headline="This problem is not open."
-        lead="If there was one, it has been resolved and is no longer kept."
-      >
-        <Section title="Related pages">
-          <Places
-            of={[
-              ...(findProblem(value, key) === undefined
-                ? []
-                : [[problemLink(key), `The latest problem of ${key}`] as const]),
-              [`/problems?key=${encodeURIComponent(key)}`, `The past problems of ${key}`],
-              ...placesOfKey(key),
-            ]}
-          />
-        </Section>
-      </Page>
-    );
+  const problem = useProblem(key, opened, value);
+  if (typeof problem === 'string') return <MissingProblem requestedKey={key} absence={problem} all={value} />;
+  if (value === undefined || problem === undefined) return <Page title="Problem" headline="Problem" />;
   return (
     <Found key={`${problem.key} ${problem.openedAtUnixMs}`} problem={problem} all={value} requestedKey={key}>
       <Related problem={problem} all={value} requestedKey={key} />
@@ -180,7 +165,8 @@ function StatusLine({ problem, isMuted }: { readonly problem: Problem; readonly 
 }
 
 function Aside({ problem, all }: Omit<FoundProps, 'children' | 'requestedKey'>): ReactNode {
-  const { key, openedAtUnixMs, closedAtUnixMs, partOf, returns } = problem;
+  const { key, openedAtUnixMs, closedAtUnixMs, partOf, returns, acknowledged, silenced } = problem;
+  const period = closedAtUnixMs === undefined ? undefined : measurePeriod(problem);
   const receivers = all.receivers?.filter(({ name }) => name !== 'alive');
   return (
     <>
@@ -188,12 +174,22 @@ function Aside({ problem, all }: Omit<FoundProps, 'children' | 'requestedKey'>):
       <Section title="This problem">
         <Facts
           of={[
-            ['Started', <Moment key="began" unixMs={openedAtUnixMs} />],
+            ['Started', <Moment key="began" hasSeconds unixMs={period?.startedAtUnixMs ?? openedAtUnixMs} />],
             [
-              partOf === undefined ? 'Closed' : 'Merged',
-              closedAtUnixMs === undefined ? 'not yet' : <Moment key="ended" unixMs={closedAtUnixMs} />,
+              partOf === undefined ? 'Ended' : 'Merged',
+              period === undefined ? (
+                'not yet'
+              ) : (
+                <Moment
+                  key="ended"
+                  hasSeconds
+                  unixMs={partOf === undefined ? period.endedAtUnixMs : (closedAtUnixMs ?? 0)}
+                />
+              ),
             ],
             ...(returns === undefined ? [] : [['Recurred', formatReturns(returns)] as const]),
+            ...(period && acknowledged ? [['On call', noteOf(acknowledged)] as const] : []),
+            ...(period && silenced ? [['Not sent', noteOf(silenced)] as const] : []),
             ['Key', key],
           ]}
         />
@@ -216,21 +212,13 @@ function Aside({ problem, all }: Omit<FoundProps, 'children' | 'requestedKey'>):
           )}
         </Section>
       )}
-      <ClosedProblems title="Past problems" of={all.closed.filter((one) => one.key === key && one !== problem)} />
+      <ClosedProblems
+        title="Past problems"
+        of={all.closed.filter((one) => one.key === key && one.openedAtUnixMs !== openedAtUnixMs)}
+      />
     </>
   );
 }
-
-const Places = ({ of, children }: { readonly of: readonly Place[]; readonly children?: ReactNode }): ReactNode => (
-  <ul className={styles.places}>
-    {of.map(([href, text]) => (
-      <li key={href}>
-        <Link href={href}>{text}</Link>
-      </li>
-    ))}
-    {children}
-  </ul>
-);
 
 function Members({ problem }: { readonly problem: Problem }): ReactNode {
   const { nodeIds, memberCount, closedAtUnixMs, kind } = problem;

@@ -1,6 +1,6 @@
 /** What a post-mortem needs of a problem: its timeline, and all of it as Markdown. */
 import type { Problem } from '@muster/contracts';
-import { problemMarkdown } from '@muster/explain';
+import { listTimeline, problemMarkdown } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { Button } from '../../parts/button.js';
 import { copyText } from '../../parts/copy.js';
@@ -10,7 +10,8 @@ import styles from './page.module.css';
 
 const isoOf = (unixMs: number): string => new Date(unixMs).toISOString();
 
-export function Timeline({ problem: { timeline = [] } }: { readonly problem: Problem }): ReactNode {
+export function Timeline({ problem }: { readonly problem: Problem }): ReactNode {
+  const timeline = listTimeline(problem);
   const days = timeline.map(({ atUnixMs }) => formatDay(atUnixMs));
   return timeline.length === 0 ? null : (
     <Section title="Timeline">

@@ -29,11 +29,15 @@ export function ProblemActions({ problem, all }: SilencingProps): ReactNode {
   return <SilenceActions of={actions} all={all} />;
 }
 
+/** A closed problem has its own notes among its facts. An acknowledgement of its key is that of a later problem. */
 export function ProblemSilences({ problem, all }: SilencingProps): ReactNode {
-  const own = all.silences?.filter(({ id, key = '' }) => hasKey(problem, key) || id === problem.silenced?.id) ?? [];
+  const isOpen = problem.closedAtUnixMs === undefined;
+  const own = (all.silences ?? []).filter(({ id, kind, key = '' }) =>
+    isOpen ? hasKey(problem, key) || id === problem.silenced?.id : kind !== 'acknowledged' && hasKey(problem, key),
+  );
   const mutes = all.mutes.filter(({ key }) => hasKey(problem, key));
   return own.length + mutes.length === 0 ? null : (
-    <Section title="Silences">
+    <Section title={isOpen ? 'Silences' : 'Silences in force now'}>
       <SilenceList silences={own} mutes={mutes} problems={all.problems} />
     </Section>
   );

@@ -22,7 +22,7 @@ const useProblemHistory = (key: string | null): Reading<ProblemHistory> =>
     everyMs: 15_000,
   });
 
-/** `kept`: the closed problems that still have a page. */
+/** `kept`: the latest closed problems. */
 export function PastProblems({ kept }: { readonly kept: readonly Problem[] }): ReactNode {
   const key = useSearchParams()[0].get('key') || null;
   const { value, again } = useProblemHistory(key);
@@ -36,7 +36,7 @@ export function PastProblems({ kept }: { readonly kept: readonly Problem[] }): R
     <Section id="closed" title={title} more={key && <Link href="/problems">Show all sources</Link>}>
       <ul className={rows.rows}>
         {problems.slice(0, shownCount).map((past) => (
-          <Row key={`${past.key} ${past.openedAtUnixMs}`} past={past} kept={kept} />
+          <Row key={`${past.key} ${past.openedAtUnixMs}`} past={past} />
         ))}
       </ul>
       {value?.problems.length === 0 && <p className={rows.quiet}>No problem has closed in this period.</p>}
@@ -54,24 +54,16 @@ export function PastProblems({ kept }: { readonly kept: readonly Problem[] }): R
   );
 }
 
-function Row({ past, kept }: { readonly past: PastProblem; readonly kept: readonly Problem[] }): ReactNode {
+function Row({ past }: { readonly past: PastProblem }): ReactNode {
   const { key, title, openedAtUnixMs } = past;
-  const hasPage = kept.some((one) => one.key === key && one.openedAtUnixMs === openedAtUnixMs);
-  const content = (
-    <>
-      <Shape state="left" />
-      <span className={hasPage ? rows.linked : undefined}>{title}</span>
-      <span className={rows.quiet}>{formatDayAndMinute(openedAtUnixMs)}</span>
-      <span className={`${rows.reason} ${rows.quiet}`}>{outcomeOf(past)}</span>
-    </>
-  );
   return (
     <li>
-      {hasPage ? (
-        <Link href={problemLink(key, openedAtUnixMs)}>{content}</Link>
-      ) : (
-        <div className={rows.plain}>{content}</div>
-      )}
+      <Link href={problemLink(key, openedAtUnixMs)}>
+        <Shape state="left" />
+        <span className={rows.linked}>{title}</span>
+        <span className={rows.quiet}>{formatDayAndMinute(openedAtUnixMs)}</span>
+        <span className={`${rows.reason} ${rows.quiet}`}>{outcomeOf(past)}</span>
+      </Link>
     </li>
   );
 }

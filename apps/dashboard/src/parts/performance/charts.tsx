@@ -2,6 +2,7 @@
 import type { Performance, Problem } from '@muster/contracts';
 import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
+import { nowUnixMs } from '../../data/clock.js';
 import { subjectLink } from '../../data/links.js';
 import { useRead } from '../../data/reads.js';
 import { NO_SUCH_ROUTE } from '../../data/sources.js';
@@ -10,7 +11,7 @@ import { formatClock, formatDay, formatDayAndMinute, formatMinute, isToday } fro
 import { TrendPlot } from '../trend-plot.js';
 import { firstStepOf, type Plot } from '../trend-plots.js';
 import styles from '../trends.module.css';
-import { hasFigures, leadPlotsOf, performanceMarksOf } from './plots.js';
+import { hasExpired, hasFigures, leadPlotsOf, performanceMarksOf } from './plots.js';
 
 interface ChartsProps {
   readonly of: Performance;
@@ -76,7 +77,7 @@ export function ProblemCharts({ of, problem }: { readonly of: Performance; reado
   return (
     <Section
       title={`${subject}, ${isOpen ? `since ${start}` : `${start} to ${end}`}`}
-      more={<Link href={subjectLink(key, range)}>All charts</Link>}
+      more={hasExpired(of, nowUnixMs()) ? undefined : <Link href={subjectLink(key, range)}>All charts</Link>}
     >
       <Charts of={of} plots={plots} problems={[problem]} first={first} isLead hidesFigures={isOpen} />
     </Section>

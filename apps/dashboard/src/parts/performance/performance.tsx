@@ -13,6 +13,7 @@ import { Link, useLocation, useSearchParams } from 'wouter';
 import { withParam } from '../../data/filter.js';
 import { useEachSecond } from '../../data/hooks.js';
 import { subjectLink } from '../../data/links.js';
+import { nowUnixMs } from '../../data/clock.js';
 import { useRead } from '../../data/reads.js';
 import { NO_SUCH_ROUTE } from '../../data/sources.js';
 import { Section } from '../page.js';
@@ -22,7 +23,7 @@ import { Charts } from './charts.js';
 import { Jobs } from './jobs.js';
 import { Operations } from './operations.js';
 import styles from './performance.module.css';
-import { coveredMinutesOf, hasFigures, performancePlotsOf } from './plots.js';
+import { coveredMinutesOf, hasExpired, hasFigures, performancePlotsOf } from './plots.js';
 import { Rows } from './rows.js';
 
 const RANGES = [
@@ -95,7 +96,11 @@ export function PerformanceSections({
         )}
         {covered < minutes && covered >= 60 && <p className={styles.chosen}>Nothing older is recorded.</p>}
         {hasFigures(value) || value.uncounted ? null : (
-          <p className={styles.quiet}>No traffic was reported in this period.</p>
+          <p className={styles.quiet}>
+            {hasExpired(value, nowUnixMs())
+              ? 'Figures are kept for 24 hours, and this period is older.'
+              : 'No traffic was reported in this period.'}
+          </p>
         )}
         <Charts of={value} plots={performancePlotsOf(value)} problems={problems} />
       </Section>

@@ -10,6 +10,12 @@ const NOISE_MS = 50;
 
 const isOfCalls = ({ key }: Performance): boolean => key.startsWith('dependency/');
 
+const FIGURES_KEPT_MS = 86_400_000;
+
+/** Coordinators keep a day of figures. Only the record of a problem has older ones. */
+export const hasExpired = ({ untilUnixMs }: Performance, nowUnixMs: number): boolean =>
+  nowUnixMs - untilUnixMs > FIGURES_KEPT_MS;
+
 export const hasFigures = ({ total, lines }: Performance): boolean =>
   total.count > 0 || lines.waiting !== undefined || lines.meanMs.some((ms) => ms !== null);
 

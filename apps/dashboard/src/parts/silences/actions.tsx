@@ -33,11 +33,8 @@ export function SilenceActions({ of, all }: ActionsProps): ReactNode {
   const [kind, setKind] = useState<Action['kind'] | null>(null);
   const [result, setResult] = useState<SilenceResult | MuteResult | undefined>();
   const buttons = useRef<HTMLDivElement>(null);
-  // A gateway that answers alone knows no receivers, and can mute nothing. Coordinators up to release 1.2 have only mutes.
-  const offered = of.filter((action) =>
-    action.kind === 'muted' ? all.receivers !== null : all.silences !== undefined,
-  );
-  if (offered.length === 0) return null;
+  // A gateway that answers alone knows no receivers, and can silence nothing.
+  if (all.receivers === null || of.length === 0) return null;
   if (session === null)
     return (
       <p className={styles.quiet}>
@@ -54,7 +51,7 @@ export function SilenceActions({ of, all }: ActionsProps): ReactNode {
   return (
     <>
       <div className={styles.buttons} ref={buttons} tabIndex={-1}>
-        {offered.map((one) => (
+        {of.map((one) => (
           <Button
             key={one.kind}
             disabled={lacksQuorum}

@@ -2,7 +2,7 @@
  * This file records how services and dependencies have performed during the last day. Figures go into the tables of a
  * `TimeSeries`. Kinds of error and rollouts are kept separately, as annotations for the charts.
  */
-import type { Beat, ErrorKind, Failures, Performance, RolloutMark } from '@muster/contracts';
+import type { Beat, ErrorKind, Failures, RolloutMark } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
 import { formatFailure } from '@muster/report-texts';
 import {
@@ -32,14 +32,6 @@ export interface Annotations {
 }
 
 /**
- * A snapshot keeps the figures from around a closed problem, so that they remain after the one-day history has expired.
- */
-export interface Snapshot {
-  readonly id: string;
-  readonly performance: Performance;
-}
-
-/**
  * The table with this name counts the milliseconds during which this coordinator was running. Charts use the table so
  * that a downtime of the coordinator does not look like services without traffic.
  */
@@ -61,7 +53,6 @@ const groupByService = (members: readonly Member[]): Map<string, Member[]> =>
 export class PerformanceHistory {
   /** The map is ordered by the time of the last change, so that the entry that has changed most recently comes last. */
   readonly annotations = new Map<string, Annotations>();
-  readonly snapshots = new Map<string, Snapshot>();
   private startedAtUnixMs: number | undefined;
   private tickedAtUnixMs = Infinity;
   /** Maps each member to its total number of requests for unknown paths, as of the previous sample. */

@@ -1,23 +1,17 @@
-/**
- * This file chooses the chart and the figures that are shown with a problem, and keeps a snapshot
- * after the problem closes.
- */
+/** This file chooses the chart and the figures that are shown with a problem, and what its record keeps of them. */
 import type { Performance, PerformanceRow, Problem } from '@muster/contracts';
 import { isMostlySlow } from './figures.js';
-import type { PerformanceHistory } from './history.js';
 import { type PerformanceFacts, performanceOf } from './query.js';
 
 const MARGIN_MS = { before: 600_000, after: 180_000 };
 /**
- * A snapshot keeps only this many rows of each list. Those are the worst rows, because the lists
+ * A record keeps only this many rows of each list. Those are the worst rows, because the lists
  * are sorted worst first.
  */
 const ROWS_MAX = 5;
 
 /** The first failures of a problem may come this long before it opens. */
 const ONSET_MS = 30_000;
-
-const buildSnapshotId = ({ key, openedAtUnixMs }: Problem): string => `${openedAtUnixMs} ${key}`;
 
 /**
  * Returns the figures of the service or dependency that the problem blames. If there are none, the figures of the
@@ -26,9 +20,7 @@ const buildSnapshotId = ({ key, openedAtUnixMs }: Problem): string => `${openedA
  */
 export function* performanceOfProblem(problem: Problem, facts: PerformanceFacts): Generator<void, Performance> {
   const { service, affected = [], openedAtUnixMs, closedAtUnixMs = Infinity } = problem;
-  const { snapshots, series } = facts.history;
-  const snapshot = closedAtUnixMs < Infinity ? snapshots.get(buildSnapshotId(problem)) : undefined;
-  if (snapshot !== undefined) return snapshot.performance;
+  const { series } = facts.history;
   const range = {
     fromUnixMs: Math.max(0, openedAtUnixMs - MARGIN_MS.before),
     untilUnixMs: closedAtUnixMs + MARGIN_MS.after,
@@ -83,32 +75,24 @@ function listFailingRows(rows: PerformanceRow[], before: PerformanceRow[]): Perf
   return waitsOnlyElsewhere ? rows : rows.filter((row) => failsMore(row) || row.waiting);
 }
 
-/**
- * Returns a closed problem that still needs a snapshot, if there is one. In that case, the function also deletes the
- * snapshots of all problems that are no longer in the list `closed`.
- */
-export function dueForSnapshot(
-  { snapshots }: PerformanceHistory,
-  closed: readonly Problem[],
+/** True once the charts of a closed problem include the minutes after its end. */
+export const areChartsComplete = (
+  { closedAtUnixMs = Infinity }: Pick<Problem, 'closedAtUnixMs'>,
   nowUnixMs: number,
-): Problem | undefined {
-  const due = closed.find((problem) => {
-    const hasMarginPassed = nowUnixMs > (problem.closedAtUnixMs ?? Infinity) + MARGIN_MS.after;
-    return hasMarginPassed && !snapshots.has(buildSnapshotId(problem));
-  });
-  // Snapshots are deleted only when a closed problem needs a new one. A coordinator that has just started knows no
-  // problems yet, and would otherwise delete all snapshots.
-  if (due === undefined) return undefined;
-  const keptIds = new Set(closed.map(buildSnapshotId));
-  for (const id of snapshots.keys()) {
-    if (!keptIds.has(id)) snapshots.delete(id);
-  }
-  return due;
-}
+): boolean => nowUnixMs > closedAtUnixMs + MARGIN_MS.after;
 
-export function keepSnapshot({ snapshots }: PerformanceHistory, problem: Problem, figures: Performance): void {
-  const id = buildSnapshotId(problem);
-  const rows = figures.rows.slice(0, ROWS_MAX);
-  const calls = figures.calls.slice(0, ROWS_MAX);
-  snapshots.set(id, { id, performance: { ...figures, rows, calls, errors: [], jobs: undefined } });
+const countChartedSteps = ({ lines: { meanMs, waiting } }: Performance): number =>
+  meanMs.filter((ms, step) => ms !== null || (waiting?.[step] ?? 0) > 0).length;
+
+/**
+ * Returns the charts with the fewest gaps, without what a record does not keep: the texts of errors, and all but the
+ * worst rows. Returns undefined if none has any figures.
+ */
+export function chooseChartsToKeep(candidates: readonly Performance[]): Performance | undefined {
+  const [best] = candidates
+    .filter((charts) => charts.total.count > 0 || countChartedSteps(charts) > 0)
+    .sort((a, b) => countChartedSteps(b) - countChartedSteps(a));
+  if (best === undefined) return undefined;
+  const { jobs: _jobs, rows, calls, ...figures } = best;
+  return { ...figures, rows: rows.slice(0, ROWS_MAX), calls: calls.slice(0, ROWS_MAX), errors: [] };
 }

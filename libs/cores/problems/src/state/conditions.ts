@@ -64,6 +64,8 @@ export interface TrackedProblem extends Problem, TrackingFields {
   readonly causeSinceUnixMs?: number;
   /** `lostWork` and `lastedMs` hold only while the problem has this closing time, because it may have resumed since. */
   readonly totalsAtUnixMs?: number | undefined;
+  /** How much work suffered when the stored figures were taken. See `peaks.ts`. */
+  readonly peakVolume?: number;
 }
 
 export interface TrackingContext {
@@ -112,13 +114,19 @@ export const removeTrackingFields = ({
   isPaused: _isPaused,
   lossTrend: _lossTrend,
   causeSinceUnixMs: _causeSinceUnixMs,
+  peakVolume: _peakVolume,
   totalsAtUnixMs = -1,
   lostWork,
   lastedMs,
+  endedAtUnixMs,
   ...problem
 }: TrackedProblem): Problem =>
   totalsAtUnixMs === problem.closedAtUnixMs
-    ? { ...problem, ...(lostWork && { lostWork }), ...(lastedMs !== undefined && { lastedMs }) }
+    ? {
+        ...problem,
+        ...(lostWork && { lostWork }),
+        ...(lastedMs !== undefined && { lastedMs, ...(endedAtUnixMs && { endedAtUnixMs }) }),
+      }
     : problem;
 
 export const buildRepairConditionId = (repair: Repair): string => `repair/${repair}`;

@@ -143,6 +143,14 @@ export function isOtherFault(problem: Finding, other: Finding): boolean {
 const areKnownAndDifferent = (first: string | undefined, second: string | undefined): boolean =>
   first !== undefined && second !== undefined && first !== second;
 
+/** True if the two forms of a problem describe the same trouble, and differ at most in their figures. */
+export const isEquallyBad = (form: Finding, other: Finding): boolean =>
+  form.kind === other.kind &&
+  form.faultKind === other.faultKind &&
+  form.cause?.name === other.cause?.name &&
+  form.symptoms?.[0]?.id === other.symptoms?.[0]?.id &&
+  compareForms(form, other) === 0;
+
 /** True if the problem's members are only suspected of being lost, and none of them is known to be down. */
 const isSuspicion = ({ kind, downCount }: Finding): boolean => kind === 'lost' && downCount === undefined;
 

@@ -49,6 +49,9 @@ function appendRecord(pages: readonly HistoryPage[], record: PastProblem): Histo
   return [...pages, { page: (lastPage?.page ?? 0) + 1, past: [record] }];
 }
 
+/** True if the history may have lost problems of the last thirty days. */
+export const isHistoryFull = ({ history }: ProblemState): boolean => history.length >= PAGES_MAX;
+
 /** Answers a query for past problems. The answer includes problems that are over but have not closed yet. */
 export function problemHistory(
   state: ProblemState,
@@ -60,7 +63,7 @@ export function problemHistory(
   const over = state.open
     .filter(({ closedAtUnixMs }) => closedAtUnixMs !== undefined)
     .map((problem) => buildRecord(problem, state));
-  const isFull = pages.length >= PAGES_MAX;
+  const isFull = isHistoryFull(state);
   const completeSinceUnixMs = isFull ? Math.min(...stored.map(({ closedAtUnixMs }) => closedAtUnixMs)) : 0;
   const sinceUnixMs = Math.max(nowUnixMs - days * DAY_MS, completeSinceUnixMs);
   const matching = [...stored, ...over]

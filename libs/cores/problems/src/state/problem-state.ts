@@ -76,7 +76,7 @@ export interface HistoryPage {
 }
 
 /**
- * An operator has erased the texts of the problems that had opened by this time. Each coordinator keeps records of closed
+ * An operator has erased the texts of the problems that had closed by this time. Each coordinator keeps records of closed
  * problems on its own disk, and one that was away must still learn that they are to be erased.
  */
 export interface Erasure {

@@ -36,7 +36,7 @@ test('a node id that looks like data is kept', () => {
 });
 
 test('erasing one key keeps the other problems, and the order of the closed ones', () => {
-  const { edits, erasedCount } = erasure(state, 'service/web');
+  const { edits, erasedCount } = erasure(state, 'service/web', 9);
   const erased = (openedAtUnixMs: number): unknown =>
     expect.objectContaining({ openedAtUnixMs, title: 'web fails GET /…', reason: 'An operator has erased this text.' });
   expect(erasedCount).toBe(2);
@@ -44,12 +44,13 @@ test('erasing one key keeps the other problems, and the order of the closed ones
     ...state,
     open: state.open.with(1, erased(4) as Problem),
     closed: state.closed.with(1, erased(2) as Problem),
+    erasures: [{ key: 'service/web', atUnixMs: 9 }],
   });
 });
 
 test('erasing all leaves nothing quoted, and an unknown key edits nothing', () => {
-  const after = edited(state, erasure(state, null).edits);
+  const after = edited(state, erasure(state, null, 9).edits);
   expect([...after.open, ...after.closed].map(({ openedAtUnixMs }) => openedAtUnixMs)).toEqual([5, 4, 3, 2, 1]);
   expect(JSON.stringify(after)).not.toContain('jane');
-  expect(erasure(state, 'service/none')).toEqual({ edits: [], erasedCount: 0 });
+  expect(erasure(state, 'service/none', 9)).toEqual({ edits: [], erasedCount: 0 });
 });

@@ -3,6 +3,7 @@
  * routes. These texts may contain private data.
  */
 import type { Problem } from '@muster/contracts';
+import { isHistoryFull } from './past-problems.js';
 import { type ProblemEdit, type ProblemState, putSilence } from './problem-state.js';
 
 type Rewrite = (text: string) => string;
@@ -75,7 +76,7 @@ export interface Erasing {
  * Returns the edits that erase the quoted texts from all problems with the given key, or from every problem if `key` is
  * null.
  */
-export function erasure(state: ProblemState, key: string | null): Erasing {
+export function erasure(state: ProblemState, key: string | null, atUnixMs: number): Erasing {
   const isSelected: KeyFilter = (item) => key === null || item.key === key;
   const eraseIfSelected = (problem: Problem): Problem => (isSelected(problem) ? eraseTexts(problem) : problem);
   // Storing an erased problem takes a `close` edit, which moves the problem to the front of the closed list. To keep
@@ -84,6 +85,7 @@ export function erasure(state: ProblemState, key: string | null): Erasing {
   // A `close` edit also removes the open problem with the same key, so that open problem must be stored again.
   const open = state.open.filter((problem) => isSelected(problem) || closed.some((other) => other.key === problem.key));
   const erased = [...closed, ...open, ...state.history.flatMap(({ past }) => past)].filter(isSelected);
+  const mayHaveRecords = key === null || erased.length > 0 || isHistoryFull(state);
   return {
     edits: [
       ...closed.map((problem) => ({ kind: 'close', problem: eraseIfSelected(problem) }) as const),
@@ -91,12 +93,13 @@ export function erasure(state: ProblemState, key: string | null): Erasing {
       ...eraseInLog(state, isSelected),
       ...eraseInHistory(state, isSelected),
       ...eraseInSilences(state, isSelected),
+      ...(mayHaveRecords ? [{ kind: 'erasure', erasure: { key, atUnixMs } } as const] : []),
     ],
     erasedCount: new Set(erased.map((problem) => [problem.key, problem.openedAtUnixMs].join())).size,
   };
 }
 
-const eraseTexts = (problem: Problem): Problem =>
+export const eraseTexts = (problem: Problem): Problem =>
   rewriteTexts(
     problem,
     () => ERASED,

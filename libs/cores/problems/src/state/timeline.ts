@@ -1,6 +1,6 @@
 /**
- * Merges the words of a new finding into a stored problem, chiefly into its timeline. This is the only file in `state/`
- * that compares texts. It does so to avoid storing the same words twice.
+ * Merges the words of a new finding into a stored problem, chiefly into its timeline. It compares texts only to avoid
+ * storing the same words twice.
  */
 import type { Affected, Problem, TimelineEntry } from '@muster/contracts';
 

@@ -62,7 +62,7 @@ export class Totals {
   }
 
   /** `stored` is the total that the problem had when it was last over, which another leader may have counted. */
-  sumUp(stored: LostWork | undefined): Pick<Problem, 'lostWork' | 'lastedMs'> | undefined {
+  sumUp(stored: LostWork | undefined): Pick<Problem, 'lostWork' | 'lastedMs' | 'endedAtUnixMs'> | undefined {
     const all = [...this.parts.values()].filter(({ lost }) => lost >= 1);
     const calls = all.filter(({ route }) => isTarget(route));
     // Work that has caught its error has ended well, so it only shows for how long the trouble went on.
@@ -82,7 +82,8 @@ export class Totals {
     const extent = this.isPartial
       ? { isPartial: true as const }
       : { durationMs: Math.round(Math.max(0, until - from)) };
-    return { lostWork: { count, unit, ...(this.clients > 0 && { clients: this.clients }), ...extent }, lastedMs };
+    const lostWork = { count, unit, ...(this.clients > 0 && { clients: this.clients }), ...extent };
+    return { lostWork, lastedMs, endedAtUnixMs: Math.round(start + lastedMs) };
   }
 
   private note(toll: Toll, route: string, symptom: LossSymptom | CallsSymptom, { facts, topology }: Context): void {

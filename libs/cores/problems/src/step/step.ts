@@ -10,6 +10,7 @@ import { rememberClosingWarnings } from '../silences/recurring.js';
 import { updateSilences, keepLastNotes } from '../silences/upkeep.js';
 import type { TrackedProblem } from '../state/conditions.js';
 import { buildHistoryEdits } from '../state/past-problems.js';
+import { Peaks } from '../state/peaks.js';
 import { edited, isSameProblem, type ProblemEdit, type ProblemState } from '../state/problem-state.js';
 import { redacted } from '../state/quoted-texts.js';
 import { mapEnds } from '../state/resolution.js';
@@ -61,6 +62,7 @@ export class StepState {
   omitted: readonly Problem[] = [];
   /** Maps the key of each problem that has not closed to the work that it has lost. */
   totals = new Map<string, Totals>();
+  peaks = new Peaks();
 
   /** `redact` removes secrets from the errors and routes that a problem quotes. */
   constructor(readonly redact: (text: string) => string = (text) => text) {}
@@ -101,6 +103,7 @@ export function step(state: StepState, input: Input): readonly ProblemEdit[] {
       state.foundAtUnixMs = new Map();
       state.omitted = [];
       state.totals = new Map();
+      state.peaks = new Peaks();
   }
   return NO_EDITS;
 }
@@ -116,8 +119,10 @@ function evaluate(state: StepState, tick: Tick): readonly ProblemEdit[] {
   state.onStages?.(stages);
   const before = { state: stored, present: state.present, nowUnixMs };
   const reviewed = takeFindings(state, findings, { ...tick, sinceUnixMs: facts.sinceUnixMs });
-  const edits = keepLastNotes(reviewed, before).map((edit) => addTotals(edit, state));
+  const edits = keepLastNotes(reviewed, before).map((edit) => state.peaks.addTo(addTotals(edit, state)));
+  edits.push(...state.peaks.listDue(edited(stored, edits), nowUnixMs));
   const after = edited(stored, edits);
+  state.peaks.follow(after, state.present, stages.incidents, nowUnixMs);
   state.totals = new Map(
     after.open.map(({ key, openedAtUnixMs }) => {
       const wasOpen = open.some((problem) => isSameProblem(problem, { key, openedAtUnixMs }));

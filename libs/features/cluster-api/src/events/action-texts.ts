@@ -93,12 +93,24 @@ export function actionReason(
 
 const invalid = (message: string): AppError => new AppError('ORDER_INVALID', message, { statusCode: 400 });
 
-export const uncordonRequestSchema = operatorRequestSchema.extend({
+const markRequestSchema = operatorRequestSchema.extend({
+  /** The `index` of the action that this one takes back. It is refused if a later action has changed the member. */
+  undoes: z.int().min(1).optional(),
+});
+
+const uncordonRequestSchema = markRequestSchema.extend({
   /** Leaves this mark in place, and lifts only the other. Absent: lifts both. */
   keep: z.enum(['cordoned', 'draining']).optional(),
 });
 
-export interface MemberOrder extends Pick<z.infer<typeof uncordonRequestSchema>, 'keep'> {
+export function requestSchemaOf(
+  action: OperatorAction,
+): typeof operatorRequestSchema | typeof markRequestSchema | typeof uncordonRequestSchema {
+  if (action === 'uncordon') return uncordonRequestSchema;
+  return action === 'cordon' || action === 'drain' ? markRequestSchema : operatorRequestSchema;
+}
+
+export interface MemberOrder extends Pick<z.infer<typeof uncordonRequestSchema>, 'keep' | 'undoes'> {
   readonly action: OperatorAction;
   readonly nodeId: string;
   readonly reason: string;
@@ -111,10 +123,10 @@ export function parseMemberOrder(
   body: unknown,
   author?: ActionAuthor,
 ): MemberOrder {
-  const parsed = action === 'uncordon' ? uncordonRequestSchema.safeParse(body).data : undefined;
+  const parsed: z.infer<typeof uncordonRequestSchema> | undefined = requestSchemaOf(action).safeParse(body).data;
   if (parsed === undefined) return { action, nodeId, reason: actionReason(action, body, author) };
-  const { keep, ...given } = parsed;
-  return { action, nodeId, keep, reason: actionReason(action, given, author) };
+  const { keep, undoes, ...given } = parsed;
+  return { action, nodeId, keep, undoes, reason: actionReason(action, given, author) };
 }
 
 /** Throws an `AppError` for an invalid body. */

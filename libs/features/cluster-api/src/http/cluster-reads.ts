@@ -2,6 +2,7 @@ import type { WatchQuery } from '../live/watch-query.js';
 import type { ClusterRequest } from '../queries/cluster-request.js';
 import type { MemberTest } from '../queries/member-query.js';
 import type { PerformanceRequest } from '../queries/performance-query.js';
+import type { ProblemQuery } from '../queries/problem-query.js';
 import type { statusQuery } from '../queries/status-query.js';
 
 /**
@@ -18,6 +19,8 @@ export abstract class ClusterReads {
   abstract performance(request: ClusterRequest, query: PerformanceRequest): Promise<object>;
   abstract dependencies(request: ClusterRequest): Promise<object>;
   abstract problems(request: ClusterRequest): Promise<object>;
+  abstract problemRecord(request: ClusterRequest, query: ProblemQuery): Promise<object>;
+
   abstract problemHistory(request: ClusterRequest): Promise<object>;
   abstract history(request: ClusterRequest): Promise<object>;
   abstract coordinators(request: ClusterRequest): Promise<object>;

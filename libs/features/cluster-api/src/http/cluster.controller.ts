@@ -11,6 +11,7 @@ import {
   PARAMETER_SCHEMAS,
   performanceSchema,
   problemHistorySchema,
+  problemSchema,
   recordingPageSchema,
   statusAnswer,
   whySchema,
@@ -23,6 +24,7 @@ import { type ClusterRequest, Incoming, optionalParameter } from '../queries/clu
 import { MEMBER_FILTERS, memberQuery } from '../queries/member-query.js';
 import { PERFORMANCE_PARAMETERS, performanceQuery } from '../queries/performance-query.js';
 import { PROBLEM_HISTORY_PARAMETERS } from '../queries/problem-history-query.js';
+import { PROBLEM_PARAMETERS, problemQuery } from '../queries/problem-query.js';
 import { STATUS_PARAMETERS, statusQuery } from '../queries/status-query.js';
 import { ClusterReads } from './cluster-reads.js';
 import { ApiRead, NODE_ID, UNKNOWN_MEMBER } from './descriptions.js';
@@ -141,6 +143,16 @@ export class ClusterController {
   @ApiRefusals({ 409: 'The cluster has no coordinators.' })
   problemHistory(@Incoming() request: ClusterRequest): Promise<object> {
     return this.reads.problemHistory(request);
+  }
+
+  @Get('problems/record')
+  @Allow('reader')
+  @ApiOperation({ operationId: 'getProblem', summary: 'One problem, which is open or has closed in the last 30 days.' })
+  @ApiParameters(...PROBLEM_PARAMETERS)
+  @ApiRead('the problem; a closed one as it was at its worst', problemSchema)
+  @ApiRefusals({ 404: 'No such problem is kept.', 409: 'The cluster has no coordinators.' })
+  problemRecord(@Incoming() request: ClusterRequest): Promise<object> {
+    return this.reads.problemRecord(request, problemQuery(request.url));
   }
 
   @Get('recording')

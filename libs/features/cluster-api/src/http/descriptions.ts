@@ -12,7 +12,6 @@ import {
   resolveRequestSchema,
   resolveResultSchema,
   type OperatorAction,
-  operatorRequestSchema,
   operatorResultSchema,
   PARAMETER_SCHEMAS,
   READ_HEADERS,
@@ -23,7 +22,7 @@ import { ApiJsonBody, ApiParameters, ApiRefusals } from '@muster/service-host';
 import { applyDecorators } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
 import type { z } from 'zod';
-import { uncordonRequestSchema } from '../events/action-texts.js';
+import { requestSchemaOf } from '../events/action-texts.js';
 import { optionalParameter } from '../queries/cluster-request.js';
 
 export const NODE_ID = { name: 'nodeId', in: 'path', required: true, schema: PARAMETER_SCHEMAS.nodeId() };
@@ -76,14 +75,14 @@ export const ApiAction = (action: OperatorAction): MethodDecorator =>
   applyDecorators(
     ApiOperation({ operationId: `${action}Member`, summary: ACTIONS[action] }),
     ApiParameters(NODE_ID),
-    ApiJsonBody(action === 'uncordon' ? uncordonRequestSchema : operatorRequestSchema),
+    ApiJsonBody(requestSchemaOf(action)),
     ApiOkResponse({
       description: 'the member as it is now, and the index of the change',
       standardSchema: operatorResultSchema,
     }),
     ApiRefusals({
       ...UNKNOWN_MEMBER,
-      409: 'The state of the member does not allow that.',
+      409: 'The state of the member does not allow that, or the action to undo is not the latest.',
       503: 'The action was not agreed on; the message says whether it may have been carried out.',
     }),
   );
