@@ -1,5 +1,6 @@
 /** Made-up consumer groups. */
-import type { ConsumerGroup, ConsumerGroups, GroupPartition } from '@muster/contracts';
+import type { ConsumerGroup, ConsumerGroups, ConsumerVerdict, GroupPartition } from '@muster/contracts';
+import { formatVerdict } from '@muster/explain';
 
 const WELL: ConsumerGroup = {
   kafka: 'main',
@@ -12,10 +13,25 @@ const WELL: ConsumerGroup = {
   members: [],
 };
 
-const HANGS =
-  'it holds partition 3 of "orders" for group "billing", has not moved for 12 s, and 4,211 records wait; its handler hangs at offset 90210';
-const FAILS =
-  'it holds partition 0 of "orders" for group "billing" and has not moved for 9 s; offset 731 has failed 6 times: cannot parse order 7';
+const ORDERS = { group: 'billing', topic: 'orders' };
+const HANGS: ConsumerVerdict = {
+  kind: 'hanging',
+  ...ORDERS,
+  partition: 3,
+  offset: 90_210,
+  stillMs: 12_000,
+  waiting: 4211,
+};
+const FAILS: ConsumerVerdict = {
+  kind: 'failing',
+  ...ORDERS,
+  partition: 0,
+  offset: 731,
+  stillMs: 9000,
+  waiting: 0,
+  count: 6,
+  error: 'cannot parse order 7',
+};
 
 const CONSUMER_GROUPS: ConsumerGroups = {
   kafkas: [{ name: 'main', problem: '' }],
@@ -24,10 +40,10 @@ const CONSUMER_GROUPS: ConsumerGroups = {
       ...WELL,
       group: 'billing',
       state: 'stuck',
-      detail: `billing-2: ${HANGS}`,
+      detail: `billing-2: ${formatVerdict(HANGS)}`,
       reasons: [
-        { nodeId: 'billing-2', reason: HANGS },
-        { nodeId: 'billing-1', reason: FAILS },
+        { nodeId: 'billing-2', reason: formatVerdict(HANGS), reasonFacts: HANGS },
+        { nodeId: 'billing-1', reason: formatVerdict(FAILS), reasonFacts: FAILS },
       ],
       lagRecords: 4301,
       lagSeconds: 12,
@@ -59,7 +75,7 @@ function partitionsOf({ kafka, group, state, detail, members }: ConsumerGroup): 
     if (group === 'ledger' && partition === 2) return { ...well, state, lagRecords: 14 };
     if (group !== 'billing') return { ...well, state: state === 'unknown' ? state : 'flowing' };
     if (partition === 3)
-      return { ...well, state, detail: 'it has not moved for 12 s', lagRecords: 4211, lagSeconds: 12, offset: 90_210 };
+      return { ...well, state, detail: 'no progress for 12 s', lagRecords: 4211, lagSeconds: 12, offset: 90_210 };
     // The brokers do not show yet what billing-1 reports about partition 0.
     return {
       ...well,

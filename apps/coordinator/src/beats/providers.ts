@@ -7,6 +7,7 @@ import { ClientTls } from '@muster/net';
 import { RaftGroup } from '@muster/raft-node';
 import { Reports } from '@muster/reports';
 import { Access, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import { upgradeBeat } from '@muster/upgrade';
 import type { FactoryProvider } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
 import { Peers } from '../agreement/peers.js';
@@ -75,7 +76,7 @@ export const intakeProvider: FactoryProvider<BeatIntake> = {
       countDispensable: () => dispensable.in(cluster.membership),
       refuse: reports.limits.refuse,
       known: (id) => ({ latestBeat: detection.latest(id), agreed: cluster.membership.member(id) }),
-      amend: (beat) => groups.amend(nameSender(beat, cluster.membership)),
+      amend: (beat) => groups.amend(nameSender(upgradeBeat(beat), cluster.membership)),
     });
   },
 };

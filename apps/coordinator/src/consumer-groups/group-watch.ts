@@ -68,8 +68,8 @@ export class GroupWatch {
   amend(beat: Beat): Beat {
     this.backlogs.take(beat, this.options.timers.nowMs());
     for (const { blamed } of this.kafkas) {
-      const blame = blamed.get(beat.nodeId);
-      if (blame !== undefined) return withBlame(beat, blame.group, blame.reason);
+      const verdict = blamed.get(beat.nodeId);
+      if (verdict !== undefined) return withBlame(beat, verdict);
     }
     return beat;
   }

@@ -8,7 +8,7 @@ import {
   type Recognise,
   type Removal,
 } from '@muster/consumption';
-import type { ConsumerGroup, Logger } from '@muster/contracts';
+import type { ConsumerGroup, ConsumerVerdict, Logger } from '@muster/contracts';
 import type { GroupReader } from '@muster/messaging';
 
 export type Reader = Pick<GroupReader, 'read' | 'resolve' | 'remove' | 'close'>;
@@ -28,7 +28,7 @@ export class KafkaWatch {
   readonly judge = new KafkaJudge();
   groups: readonly ConsumerGroup[] = [];
   /** By node id. */
-  blamed = new Map<string, { readonly group: string; readonly reason: string }>();
+  blamed = new Map<string, ConsumerVerdict>();
   /** False until the first round has ended. */
   wasQueried = false;
   /** Since when not all brokers answer; null while they do. */
@@ -108,7 +108,7 @@ export class KafkaWatch {
     this.groups = [...this.judge.groups.values()].map((judge) => {
       const summary = { kafka: this.name, ...judge.summary() };
       const { kafka, group, state, detail } = summary;
-      for (const [nodeId, reason] of judge.blamed()) this.blamed.set(nodeId, { group, reason });
+      for (const [nodeId, verdict] of judge.blamed()) this.blamed.set(nodeId, verdict);
       if (state === 'stuck' && !wereStuck.has(group))
         this.options.logger.warn({ kafka, group, detail }, 'a consumer group is stuck');
       return summary;

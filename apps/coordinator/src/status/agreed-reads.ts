@@ -26,9 +26,10 @@ import {
   type WatchQuery,
   wholeIn,
 } from '@muster/cluster-api';
-import type { ClusterServices, CoordinatorsView, PastEvents } from '@muster/contracts';
+import type { ClusterServices, ConsumerGroups, CoordinatorsView, PastEvents } from '@muster/contracts';
 import { type Change, servicesOf } from '@muster/membership';
 import { problemHistory } from '@muster/problems';
+import { groupInVersion } from '@muster/upgrade';
 import { Inject, Injectable } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
 import { GroupWatch } from '../consumer-groups/group-watch.js';
@@ -153,7 +154,7 @@ export class AgreedReads implements ClusterReads {
 
   /** Only the leader watches consumer groups. */
   groups(request: ClusterRequest): Promise<object> {
-    const here = () => this.reads.answer(request, () => this.consumerGroups.shown(queryOf(request, 'group') || null));
+    const here = () => this.reads.answer(request, () => this.groupsShown(queryOf(request, 'group') || null));
     return queryOf(request, 'consistency') === 'stale' ? here() : this.atLeader.perform(request, here);
   }
 
@@ -205,6 +206,11 @@ export class AgreedReads implements ClusterReads {
       forgottenIndex,
       `coordinators no longer keep what happened up to index ${forgottenIndex}: ask a gateway, which finds it where consumers store it`,
     );
+  }
+
+  private groupsShown(name: string | null): ConsumerGroups {
+    const view = this.consumerGroups.shown(name);
+    return { ...view, groups: view.groups.map((group) => groupInVersion(group, this.cluster.stateVersion)) };
   }
 }
 

@@ -3,9 +3,9 @@
  * catches up has one too. The backlog must also keep growing, or have come to one partition while the consumer ran.
  */
 import type { Backlog, Beat, ConsumerGroup, GroupBacklog } from '@muster/contracts';
+import { formatPartition, formatSeconds } from '@muster/wording';
 import { FLOOD_TIMES, GROWING_MS, LONG_WAIT_MS, RECORDS_MIN, SKEW_TIMES } from './backlog-policy.js';
 import { isReportedAs } from './check.js';
-import { duration, place } from './texts.js';
 
 /** A report is current for this long after the next heartbeat was due. */
 const FRESH_MS = 10_000;
@@ -110,8 +110,8 @@ function judge(own: Reported, reports: readonly Reported[]): GroupBacklog {
 
 function withBacklog(group: ConsumerGroup, backlog: GroupBacklog, current: readonly Reported[]): ConsumerGroup {
   const isHot = backlog.isExcessive && backlog.hot !== undefined;
-  const wait = `records wait for at least ${duration(1000 * backlog.waitSeconds)}`;
-  const detail = group.detail || `${place(backlog)}${isHot ? ' is hot' : ''}: ${wait}`;
+  const wait = `records wait for at least ${formatSeconds(1000 * backlog.waitSeconds)}`;
+  const detail = group.detail || `${formatPartition(backlog)}${isHot ? ' is hot' : ''}: ${wait}`;
   if (group.lagRecords !== null) return { ...group, backlog, ...(isHot && { detail }) };
   const lagRecords = current.reduce((total, it) => total + it.backlog.records, 0);
   const lagSeconds = Math.floor(current.reduce((most, it) => Math.max(most, it.backlog.waitMs), 0) / 1000);

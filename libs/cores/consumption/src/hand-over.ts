@@ -3,9 +3,9 @@
  * partitions move before its session ends. Silence never suffices: a process that is paused or cut off may come back.
  */
 import type { Brake, MemberRecord } from '@muster/contracts';
+import { quoteName } from '@muster/wording';
 import { reportsIn } from './check.js';
 import type { ReportingMember } from './member-reports.js';
-import { quoted } from './texts.js';
 
 /** One consumer's place in a group. */
 export interface GroupSeat {
@@ -61,7 +61,7 @@ export function unclaimed(seats: readonly GroupSeat[], members: Iterable<Reporti
 const NAMED_MAX = 3;
 
 export function namesOf(groups: readonly string[]): string {
-  const named = groups.slice(0, NAMED_MAX).map(quoted).join(', ');
+  const named = groups.slice(0, NAMED_MAX).map(quoteName).join(', ');
   const more = groups.length > NAMED_MAX ? ` and ${groups.length - NAMED_MAX} more` : '';
   return `${groups.length === 1 ? 'group' : 'groups'} ${named}${more}`;
 }

@@ -1,11 +1,12 @@
 export { BacklogJudge } from './backlog-judge.js';
 export { checkNameOf, checkOf, idCheckNameOf, isReportedAs, reportIn, withBlame } from './check.js';
-export { groupInCheck } from './texts.js';
+export { groupInCheck } from './group-name.js';
 export {
   type BrokerAnswer,
   ConsumerJudge,
-  type ConsumerVerdict,
+  type ConsumerState,
   type FetchWatch,
+  type KafkaRefusal,
   POLL_INSIDE_MS,
   type StuckCause,
 } from './inside/consumer-judge.js';

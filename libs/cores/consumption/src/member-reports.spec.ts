@@ -1,10 +1,12 @@
 import type { ConsumerGroup } from '@muster/contracts';
+import { formatVerdict } from '@muster/wording';
 import { checkNameOf, checkOf } from './check.js';
-import type { ConsumerVerdict } from './inside/consumer-judge.js';
+import type { ConsumerState } from './inside/consumer-judge.js';
 import { MemberReports, withAbandonedGroups } from './member-reports.js';
 
-const STUCK: ConsumerVerdict = { state: 'stuck', cause: 'hanging', reason: 'it hangs' };
-const member = (nodeId: string, group: string, verdict: ConsumerVerdict, status = 'HEALTHY') => ({
+const CRASH = { kind: 'crashed', group: 'billing', error: 'boom' } as const;
+const STUCK: ConsumerState = { state: 'stuck', cause: 'crashed', verdict: CRASH };
+const member = (nodeId: string, group: string, verdict: ConsumerState, status = 'HEALTHY') => ({
   nodeId,
   status,
   vitals: { checks: [{ name: checkNameOf(group, 12), ...checkOf(verdict, `id of ${nodeId}`) }] },
@@ -46,7 +48,15 @@ test('reports join the group that brokers know, in the right Kafka; those of dea
   expect(
     reports.merged([seen('edge', 'billing'), seen('main', 'billing', ['a']), seen('main', 'acme.store')]),
   ).toMatchObject([
-    { kafka: 'main', group: 'billing', state: 'stuck', detail: 'a: it hangs', lagRecords: 5, stuckPartitions: 1 },
+    {
+      kafka: 'main',
+      group: 'billing',
+      state: 'stuck',
+      detail: `a: ${formatVerdict(CRASH)}`,
+      reasons: [{ nodeId: 'a', reasonFacts: CRASH }],
+      lagRecords: 5,
+      stuckPartitions: 1,
+    },
     { group: 'acme.store', members: ['b'] },
     { kafka: 'edge', state: 'flowing', members: [] },
     { kafka: null, group: 'mail', state: 'idle', members: ['c'] },

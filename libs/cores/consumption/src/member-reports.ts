@@ -1,7 +1,7 @@
 /** Combines the agents' reports of their consumers with the brokers' view. */
 import type { CheckResult, ConsumerGroup, ConsumptionState } from '@muster/contracts';
 import { type ConsumerReport, isReportedAs, reportsIn } from './check.js';
-import { groupInCheck } from './texts.js';
+import { groupInCheck } from './group-name.js';
 import type { Recognise } from './outside/reading.js';
 import { RANK, REASONS_MAX } from './states.js';
 
@@ -126,6 +126,12 @@ const UNSEEN: ConsumerGroup = {
   members: [],
 };
 
+const reasonIn = ({ nodeId, reason, verdict }: Report) => ({
+  nodeId,
+  reason,
+  ...(verdict && { reasonFacts: verdict }),
+});
+
 /** An agent knows why its consumer is stuck, so its report takes precedence there. Otherwise the brokers' view does. */
 function withReports(seen: ConsumerGroup, reports: readonly Report[]): ConsumerGroup {
   const members = [...new Set([...seen.members, ...reports.map(({ nodeId }) => nodeId)])].toSorted();
@@ -133,7 +139,7 @@ function withReports(seen: ConsumerGroup, reports: readonly Report[]): ConsumerG
   if (stuck[0] !== undefined) {
     const stuckPartitions = Math.max(seen.stuckPartitions, stuck.length);
     const unreported = (seen.reasons ?? []).filter(({ nodeId }) => !stuck.some((it) => it.nodeId === nodeId));
-    const reasons = [...stuck.map(({ nodeId, reason }) => ({ nodeId, reason })), ...unreported].slice(0, REASONS_MAX);
+    const reasons = [...stuck.map(reasonIn), ...unreported].slice(0, REASONS_MAX);
     const detail = `${stuck[0].nodeId}: ${stuck[0].reason}`;
     return { ...seen, members, state: 'stuck', detail, stuckPartitions, reasons };
   }

@@ -1,13 +1,16 @@
 /** Texts about consumer groups that the page and the command line share. */
 import type { ConsumerGroup, ConsumerGroups } from '@muster/contracts';
+import { formatVerdict, isOfPartition } from '@muster/wording';
 
-/**
- * Why a group is in its state: one line for each consumer that is stuck, else its detail, if it has one.
- * The diagnosis parses these lines, so display them through `rewordStored`.
- */
+/** Why a group is in its state: one line for each consumer that is stuck, else its detail, if it has one. */
 export function reasonsOf({ detail, reasons = [] }: ConsumerGroup): string[] {
-  if (reasons.length <= 1) return detail === '' ? [] : [detail];
-  return reasons.map(({ nodeId, reason }) => (nodeId === null ? reason : `${nodeId}: ${reason}`));
+  const [first] = reasons;
+  if (reasons.length <= 1 && first?.reasonFacts === undefined) return detail === '' ? [] : [detail];
+  return reasons.map(({ nodeId, reason, reasonFacts }) => {
+    const text = reasonFacts === undefined ? reason : formatVerdict(reasonFacts);
+    const needsNoName = reasons.length === 1 && reasonFacts !== undefined && isOfPartition(reasonFacts);
+    return nodeId === null || needsNoName ? text : `${nodeId}: ${text}`;
+  });
 }
 
 /** What cannot be seen or done in each Kafka. */

@@ -64,6 +64,7 @@ export {
   unknownSentence,
 } from './history.js';
 export { formatServiceReason, rewordStored } from './stored-text.js';
+export { adviseOnVerdict, errorOfVerdict, formatVerdict, formatWithoutError } from '@muster/wording';
 export { kafkaProblems, reasonsOf } from './consumer-groups.js';
 export { formatCheck } from './checked.js';
 export { formatLeaseEnding, formatLeaseHolder, STALE_LEASES } from './leases.js';

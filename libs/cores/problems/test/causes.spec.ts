@@ -310,12 +310,10 @@ describe('two causes', () => {
     [BUG.error, 2],
   ])('a group that is stuck on "%s" while the database is down makes %i problems', (error, count) => {
     databaseStops();
-    world.facts = {
-      ...world.facts,
-      groups: [
-        groupIn('stuck', { reasons: [{ nodeId: 'billing-1', reason: `offset 4 has failed 9 times: ${error}` }] }),
-      ],
-    };
+    const at = { group: 'orders', topic: 'orders', partition: 0, stillMs: 9000, waiting: 0, offset: 4 };
+    const reasonFacts = { kind: 'failing', ...at, count: 9, error } as const;
+    const reasons = [{ nodeId: 'billing-1', reason: '', reasonFacts }];
+    world.facts = { ...world.facts, groups: [groupIn('stuck', { reasons })] };
     world.run(10);
     expect(world.open).toHaveLength(count);
   });

@@ -2,13 +2,18 @@ import type { ConsumerGroup, GroupBacklog } from '@muster/contracts';
 import { TimedWorld } from '../testing/timed-world.js';
 import { groupIn, T0, World } from '../testing/world.js';
 
-const reason =
-  'it holds partition 3 of "orders" for group "orders" and has not moved for 7 s; offset 41 has failed 9 times: bad';
-const STUCK = groupIn('stuck', {
-  detail: `billing-2: ${reason}`,
-  members: ['billing-2'],
-  reasons: [{ nodeId: 'billing-2', reason }],
-});
+const reasonFacts = {
+  kind: 'failing',
+  group: 'orders',
+  topic: 'orders',
+  partition: 3,
+  stillMs: 7000,
+  waiting: 0,
+  offset: 41,
+  count: 9,
+  error: 'bad',
+} as const;
+const STUCK = groupIn('stuck', { members: ['billing-2'], reasons: [{ nodeId: 'billing-2', reason: '', reasonFacts }] });
 
 function stuck(): { world: World; see: (groups: ConsumerGroup[] | null, seconds: number) => void } {
   const world = new World();

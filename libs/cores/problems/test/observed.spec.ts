@@ -1,5 +1,5 @@
 /** Tests causes that follow from the class of a failure, and from the call on which an agent saw work fail. */
-import type { CallReport, Failures } from '@muster/contracts';
+import type { ConsumerVerdict, CallReport, Failures } from '@muster/contracts';
 import { CRASH, groupIn, World } from '../testing/world.js';
 
 const [DB, API] = ['postgres://db:5432', 'https://api:443'];
@@ -234,12 +234,19 @@ test('a few failures with the status that its caller gets are enough to blame th
   expect(report([], { ...BUG, failed: 4, streak: 4 }, 10)).toEqual(['service/orders']);
 });
 
-test.each([
-  [['orders-1', 'web-1'], 'it has stopped fetching', 'Give each of orders and web a group id of its own'],
-  [['orders-1'], 'it has crashed: its client has no codec for records', 'Register that codec'],
-])('a stuck group of %j, where %s, gets its own advice', (members, reason, advice) => {
+test.each<[string[], ConsumerVerdict, string]>([
+  [
+    ['orders-1', 'web-1'],
+    { kind: 'crashed', group: 'orders', error: '' },
+    'Give each of orders and web a group id of its own',
+  ],
+  [['orders-1'], { kind: 'no-codec', group: 'orders', codec: 'Snappy' }, 'Register that codec'],
+])('a stuck group of %j, where %j, gets its own advice', (members, reasonFacts, advice) => {
   world.add('web', 1);
-  world.facts = { ...world.facts, groups: [groupIn('stuck', { members, detail: reason })] };
+  world.facts = {
+    ...world.facts,
+    groups: [groupIn('stuck', { members, reasons: [{ nodeId: 'orders-1', reason: '', reasonFacts }] })],
+  };
   world.run(10);
   expect(world.open).toMatchObject([{ advice: expect.stringMatching(`^${advice}`) }]);
 });

@@ -1,6 +1,6 @@
 import type { Beat, CheckResult, ConsumerGroup, ConsumerVerdict } from '@muster/contracts';
 import { formatVerdict } from '@muster/wording';
-import { groupInWordsOf2_0, upgradeBeat, upgradeGroup } from './consumers.js';
+import { groupInVersion, upgradeBeat, upgradeGroup } from './consumers.js';
 
 const group = 'billing';
 const at = { group, topic: 'orders', partition: 3, stillMs: 12_000, waiting: 4211 };
@@ -60,7 +60,8 @@ const beatWith = (check: CheckResult): Beat => ({ vitals: { checks: [check] } })
 test.each(SENTENCES)('a verdict of 2.0 is read, and written again in the same words: %s', (sentence, verdict) => {
   const upgraded = upgradeGroup(groupWith(sentence));
   expect(upgraded.reasons).toEqual([{ nodeId: 'billing-1', reason: formatVerdict(verdict), reasonFacts: verdict }]);
-  expect(groupInWordsOf2_0(upgraded).reasons?.[0]?.reason).toBe(sentence);
+  expect(groupInVersion(upgraded, 6).reasons?.[0]?.reason).toBe(sentence);
+  expect(groupInVersion(upgraded, 7)).toEqual(upgraded);
 });
 
 test('the check of a stuck consumer is the same behind the door, whichever release has sent it', () => {

@@ -3,6 +3,9 @@ import type { Beat, CheckResult, ConsumerGroup } from '@muster/contracts';
 import { formatVerdict, formatVerdictInCheck, isConsumerCheck } from '@muster/wording';
 import { readConsumerVerdict, writeConsumerVerdict } from './sentences/consumer-verdict.js';
 
+/** From this state version on, no process of 2.0 reads the verdicts. */
+const PLAIN_VERDICTS_FROM = 7;
+
 const isStuck = ({ name, ok }: CheckResult): boolean => !ok && isConsumerCheck(name);
 
 function upgradeCheck(check: CheckResult): CheckResult {
@@ -29,9 +32,9 @@ export function upgradeGroup(group: ConsumerGroup): ConsumerGroup {
   return { ...group, reasons };
 }
 
-/** The page of a 2.0 gateway takes the partition and the error from these sentences. */
-export function groupInWordsOf2_0(group: ConsumerGroup): ConsumerGroup {
-  if (group.reasons === undefined) return group;
+/** A group as coordinators answer with it. The page of a 2.0 gateway takes partition and error from its sentences. */
+export function groupInVersion(group: ConsumerGroup, stateVersion: number): ConsumerGroup {
+  if (group.reasons === undefined || stateVersion >= PLAIN_VERDICTS_FROM) return group;
   const reasons = group.reasons.map((stuck) =>
     stuck.reasonFacts === undefined ? stuck : { ...stuck, reason: writeConsumerVerdict(stuck.reasonFacts) },
   );

@@ -2,7 +2,6 @@ export { readExit } from './sentences/read-exit.js';
 export { readFault } from './sentences/read-fault.js';
 export { readReason } from './sentences/read-reason.js';
 export { WORDS_OF_2_0, writeExit } from './sentences/write.js';
-export { groupInWordsOf2_0, upgradeBeat, upgradeGroup } from './consumers.js';
 export { upgradeProblemEdit, upgradeProblemState } from './problems/read.js';
 export {
   OWN_LISTS_FROM,
@@ -12,3 +11,4 @@ export {
 } from './problems/released-shapes.js';
 export { toReleasedEdit, toReleasedState } from './problems/write.js';
 export { type RecordedLine, toRecordedTick, upgradeLine } from './recordings.js';
+export { groupInVersion, upgradeBeat, upgradeGroup } from './consumers.js';

@@ -1,5 +1,6 @@
 /** Converts the lines of a recording. Its format is that of release 2.0, so that both releases can replay it. */
 import { EMPTY_PROBLEM_STATE, type Line, type TickLine } from '@muster/problems';
+import { upgradeGroup } from './consumers.js';
 import { upgradeMutes, upgradeProblemState } from './problems/read.js';
 import type { ReleasedProblemState } from './problems/released-shapes.js';
 import { toReleasedState } from './problems/write.js';
@@ -14,7 +15,8 @@ export type RecordedLine = Exclude<Line, TickLine> | RecordedTick;
 export function upgradeLine(line: RecordedLine): Line {
   if (line.kind !== 'tick') return line;
   const { stored, ...tick } = line;
-  const { mutes: entries, ...facts } = line.facts;
+  const { mutes: entries, ...recorded } = line.facts;
+  const facts = recorded.groups ? { ...recorded, groups: recorded.groups.map(upgradeGroup) } : recorded;
   const { mutes, silences } = upgradeMutes(entries ?? []);
   return {
     ...tick,

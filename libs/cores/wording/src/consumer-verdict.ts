@@ -4,6 +4,7 @@ import { formatCount, formatSeconds } from './format.js';
 
 /** A longer name is shortened, so that the cause still fits into a reason. */
 const NAME_LENGTH_MAX = 100;
+const CRASHED = 'has crashed and does not restart';
 
 export const shorten = (text: string, lengthMax: number): string =>
   text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1).toWellFormed()}…`;
@@ -28,8 +29,9 @@ export function formatVerdict(verdict: ConsumerVerdict): string {
 
 /** The same, for a place that shows the error apart. */
 export function formatWithoutError(verdict: ConsumerVerdict): string {
+  if (!('stillMs' in verdict))
+    return [`its consumer of group ${quoteName(verdict.group)} ${CRASHED}`, ...formatCrashCause(verdict)].join(': ');
   const cause = formatVerdictCause(verdict);
-  if (!('stillMs' in verdict)) return `its consumer of group ${quoteName(verdict.group)} ${cause}`;
   const partition = formatPartition(verdict);
   if (isOfPartition(verdict)) return `${partition}: ${cause}`;
   return `it has made no progress on ${partition} in group ${quoteName(verdict.group)} ${formatWait(verdict)}; ${cause}`;
@@ -63,7 +65,7 @@ export function formatVerdictCause(verdict: ConsumerVerdict): string {
     case 'crashed':
     case 'no-codec':
     case 'refused':
-      return ['has crashed and does not restart', ...formatCrashCause(verdict)].join(': ');
+      return `it ${CRASHED}`;
   }
 }
 

@@ -34,6 +34,7 @@ import {
 import { probe, Reach } from '@muster/prober';
 import type { SharedStore } from '@muster/shared-store';
 import { Judge, Observations, TERM } from '@muster/sightings';
+import { upgradeBeat } from '@muster/upgrade';
 import { AddressWatch } from './address-watch.js';
 import { AgreedMembers } from './agreed-members.js';
 import { type GatewayFacts, readGatewayFacts } from './gateway-facts.js';
@@ -254,7 +255,7 @@ export class BackendView {
         reason: `gateways without coordinators keep ${this.membersMax} members`,
       };
     }
-    const isNew = this.observations.beat(nameSender(beat, this.members), performance.now(), Date.now());
+    const isNew = this.observations.beat(nameSender(upgradeBeat(beat), this.members), performance.now(), Date.now());
     if (!isNew) this.olderBeat(beat);
     // Judge at once, so that a leave counts before the process exits and a new node joins without delay.
     if (isNew && (beat.state !== 'running' || known === null)) setImmediate(() => this.tick());

@@ -390,7 +390,7 @@ export class Agent {
       coordinators: () => this.coordinators.urlsInUse,
       token: () => this.facts.token,
       leave: () => this.leave(),
-      registerCheck: (name, check) => this.registerCheck(name, check, { verbatim: true }),
+      registerCheck: (name, check) => this.source.checks.registerOwn(name, check, this.intervalMs),
       sendCheck: (name) => void this.source.checks.refresh(name).then(() => this.beatAtOnce()),
     }));
   }

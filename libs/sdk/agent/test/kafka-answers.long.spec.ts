@@ -216,7 +216,11 @@ describe('on one broker with access control', () => {
       await withAdmin(kafka.url, (admin) => admin.deleteAcls({ filters: [toRead] }));
       for (const program of programs) {
         const { vitals } = await program.beat((beat) => beat.vitals.checks?.some(({ ok }) => !ok));
-        expect(JSON.stringify(vitals.checks)).toContain('Kafka returns TOPIC_AUTHORIZATION_FAILED for the topic read');
+        expect(vitals.checks?.find(({ ok }) => !ok)?.verdict).toMatchObject({
+          kind: 'refused',
+          code: 'TOPIC_AUTHORIZATION_FAILED',
+          topic: expect.stringMatching(/^read/),
+        });
       }
     },
     LONG_MS,

@@ -1,14 +1,7 @@
 /** `muster groups [GROUP]`: shows the progress of consumer groups, and why any are stuck. */
 import type { ConsumerGroup, ConsumerGroups, GroupPartition } from '@muster/contracts';
-import {
-  kafkaProblems,
-  plain,
-  reasonsOf,
-  formatNames,
-  formatNumber,
-  formatSeconds,
-  rewordStored,
-} from '@muster/explain';
+import { kafkaProblems, plain, reasonsOf, formatNames, formatNumber, formatSeconds } from '@muster/explain';
+import { upgradeGroup } from '@muster/upgrade';
 import { askFirst } from '../../cluster-client/cluster-client.js';
 import { getJson } from '../../cluster-client/http-json.js';
 import type { CliContext } from '../../context.js';
@@ -69,7 +62,7 @@ function printGroups(terminal: Terminal, { kafkas, groups }: ConsumerGroups, pro
   // Most Kafkas have many abandoned groups, and their rows say all there is to say.
   const explained = groups
     .filter(({ state }) => state !== 'unowned')
-    .flatMap((one) => reasonsOf(one).map((reason) => ({ name: nameOf(one), reason: rewordStored(reason) })));
+    .flatMap((one) => reasonsOf(upgradeGroup(one)).map((reason) => ({ name: nameOf(one), reason })));
   for (const [reason, alike] of Map.groupBy(explained, (one) => one.reason))
     printNote(terminal, `${formatNames(alike.map(({ name }) => name))}: ${reason}`);
   for (const { partitions = [], detail } of groups)

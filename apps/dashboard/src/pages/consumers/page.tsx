@@ -1,6 +1,6 @@
 /** Shows the progress of consumer groups, and why any are stuck. */
 import type { ConsumerGroup, ConsumerGroups } from '@muster/contracts';
-import { reasonsOf, formatNumber, rewordStored } from '@muster/explain';
+import { reasonsOf, formatNumber } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { groupLink, memberLink } from '../../data/links.js';
@@ -60,7 +60,7 @@ function Row({ one, namesKafka }: { readonly one: ConsumerGroup; readonly namesK
       </th>
       <td className={styles.state}>
         {label}
-        {[...new Set(reasonsOf(one).map(rewordStored))].map((reason) => (
+        {[...new Set(reasonsOf(one))].map((reason) => (
           <small key={reason}>{reason}</small>
         ))}
       </td>

@@ -1,4 +1,4 @@
-import type { ConsumerGroup, GroupPartition } from '@muster/contracts';
+import type { ConsumerGroup, ConsumerVerdict, GroupPartition } from '@muster/contracts';
 import { groupIn, partitionsOf, standstillsOf, headingOf } from './findings.js';
 
 const GROUP: ConsumerGroup = {
@@ -11,7 +11,7 @@ const GROUP: ConsumerGroup = {
   stuckPartitions: 1,
   members: [],
 };
-const HOLDS = 'it holds partition 3 of "orders" for group "billing" and has not moved for 3 min';
+const AT = { group: 'billing', topic: 'orders', partition: 3, stillMs: 180_000, waiting: 0 };
 const partition = (at: number, facts: Partial<GroupPartition> = {}): GroupPartition => ({
   topic: 'orders',
   partition: at,
@@ -23,30 +23,52 @@ const partition = (at: number, facts: Partial<GroupPartition> = {}): GroupPartit
   owner: null,
   ...facts,
 });
-const stuck = (reason: string, partitions: GroupPartition[] = []): ConsumerGroup => ({
+const stuck = (reasonFacts: ConsumerVerdict | undefined, partitions: GroupPartition[] = []): ConsumerGroup => ({
   ...GROUP,
-  reasons: [{ nodeId: 'billing-1', reason }],
+  reasons: [{ nodeId: 'billing-1', reason: 'the queue is jammed', reasonFacts }],
   partitions,
 });
 
-test.each([
+test.each<[ConsumerVerdict, object]>([
   [
-    `${HOLDS}; offset 0 has failed 6 times: bad offset 9 has failed: x`,
-    { offset: '0', error: 'bad offset 9 has failed: x', stillMs: 180_000 },
+    { kind: 'failing', ...AT, offset: 0, count: 6, error: 'bad offset 9 has failed: x' },
+    { offset: 0, error: 'bad offset 9 has failed: x', stillMs: 180_000 },
   ],
-  [`${HOLDS}; offset 7 has failed 6 times`, { offset: '7', error: undefined }],
-  [`${HOLDS}; its handler hangs at offset 8`, { offset: '8', error: undefined }],
-  [HOLDS, { offset: '55' }],
   [
-    'its consumer of group "billing" has crashed and does not restart: offset 4 of partition 3 of "orders" has failed: boom',
-    { offset: '4', error: 'boom', stillMs: undefined },
+    { kind: 'failing', ...AT, offset: 7, count: 6, error: '' },
+    { offset: 7, error: undefined },
   ],
-])('the record is read from "%s"', (reason, facts) => {
-  expect(standstillsOf(stuck(reason, [partition(3)]))).toMatchObject([{ topic: 'orders', partition: '3', ...facts }]);
+  [
+    { kind: 'hanging', ...AT, offset: 8 },
+    { offset: 8, error: undefined },
+  ],
+  [{ kind: 'not-fetching', ...AT }, { offset: 55 }],
+  [
+    { kind: 'crashed', group: 'billing', error: 'boom', record: { topic: 'orders', partition: 3, offset: 4 } },
+    { offset: 4, error: 'boom', stillMs: undefined },
+  ],
+])('the record is taken from the verdict %j', (verdict, facts) => {
+  expect(standstillsOf(stuck(verdict, [partition(3)]))).toMatchObject([{ topic: 'orders', partition: 3, ...facts }]);
 });
 
-test('a reason of another form is shown whole', () => {
-  expect(standstillsOf(stuck('the queue is jammed'))).toMatchObject([
+test.each([47, 249])(
+  'the partition on which a consumer hangs is found in a topic whose name has %d characters',
+  (length) => {
+    const topic = 'shop.eu-central.orders.payment-confirmed.v2'.padEnd(length, '0');
+    const group = stuck({ kind: 'hanging', ...AT, topic, offset: 8 }, [
+      partition(2, { topic }),
+      partition(3, { topic }),
+    ]);
+    expect(standstillsOf(group)).toMatchObject([{ topic, partition: 3, offset: 8 }]);
+    expect(partitionsOf(group)).toMatchObject([
+      { partition: 3, state: 'stuck' },
+      { partition: 2, state: 'flowing' },
+    ]);
+  },
+);
+
+test('a reason without a verdict is shown whole', () => {
+  expect(standstillsOf(stuck(undefined))).toMatchObject([
     { reason: 'The queue is jammed.', topic: undefined, offset: undefined },
   ]);
 });
@@ -59,13 +81,9 @@ test('partitions are ordered by state and lag, and the report of an owner counts
     partition(3),
     partition(4, { state: 'unowned' }),
   ];
-  expect(partitionsOf(stuck(HOLDS, all)).map((one) => `${one.partition} ${one.state}`)).toEqual([
-    '3 stuck',
-    '4 unowned',
-    '1 flowing',
-    '2 flowing',
-    '10 flowing',
-  ]);
+  expect(
+    partitionsOf(stuck({ kind: 'not-fetching', ...AT }, all)).map((one) => `${one.partition} ${one.state}`),
+  ).toEqual(['3 stuck', '4 unowned', '1 flowing', '2 flowing', '10 flowing']);
 });
 
 test('a group is never taken from another Kafka than the one asked for', () => {
@@ -78,7 +96,9 @@ test('a group is never taken from another Kafka than the one asked for', () => {
 });
 
 test('the headline gives state, reason and lag', () => {
-  expect(headingOf(stuck(`${HOLDS}; offset 7 has failed 6 times`)).rest).toBe('A record keeps failing.');
+  expect(headingOf(stuck({ kind: 'failing', ...AT, offset: 7, count: 6, error: '' })).rest).toBe(
+    'A record keeps failing.',
+  );
   expect(
     headingOf({ ...GROUP, state: 'unknown', detail: 'the group is rebalancing', lagRecords: 1200, lagSeconds: 4 }),
   ).toEqual({

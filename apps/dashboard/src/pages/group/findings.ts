@@ -1,42 +1,46 @@
 /** What the page of a consumer group says, and the order of its partitions. Pure. */
-import type { ConsumerGroup, GroupPartition } from '@muster/contracts';
-import { asSentence, plain, formatCount, formatSeconds, rewordStored } from '@muster/explain';
+import type { ConsumerGroup, ConsumerVerdict, GroupPartition } from '@muster/contracts';
+import { asSentence, errorOfVerdict, formatCount, formatSeconds, formatWithoutError, plain } from '@muster/explain';
 import { GROUP_STATUSES } from '../consumers/texts.js';
 
-/** A consumer that stands still. Each part that its reason does not name is undefined. */
+/** A consumer that stands still. Each part that its verdict does not name is undefined. */
 export interface Standstill {
   readonly nodeId: string | null;
   readonly reason: string;
   readonly topic: string | undefined;
-  readonly partition: string | undefined;
-  readonly offset: string | undefined;
+  readonly partition: number | undefined;
+  readonly offset: number | undefined;
   readonly error: string | undefined;
   readonly stillMs: number | undefined;
 }
 
-/** Agents report a sentence, written by `@muster/consumption`. The error comes last, and may hold any text. */
+type Place = Partial<Pick<Standstill, 'topic' | 'partition' | 'offset' | 'stillMs'>>;
+
+function placeOf(verdict: ConsumerVerdict | undefined): Place {
+  if (verdict?.kind === 'crashed') return verdict.record ?? {};
+  return verdict === undefined || verdict.kind === 'no-codec' ? {} : verdict;
+}
+
 export function standstillsOf({ reasons = [], partitions = [] }: ConsumerGroup): Standstill[] {
-  const all = reasons.map(({ nodeId, reason }): Standstill => {
-    const [, facts = reason, error] = /^(.*? has failed(?: \d+ times)?): (.+)$/s.exec(reason) ?? [];
-    const [, partition, topic] = /partition (\d+) of "(.*?)"/.exec(facts) ?? [];
-    const [, count, unit] = /has not moved for (\d+) (s|min)/.exec(facts) ?? [];
-    const committed = partitions.find((one) => isAt(one, topic, partition))?.offset?.toString();
+  const all = reasons.map(({ nodeId, reason, reasonFacts: verdict }): Standstill => {
+    const { topic, partition, offset = -1, stillMs } = placeOf(verdict);
+    const committed = partitions.find((one) => isAt(one, topic, partition))?.offset ?? undefined;
     return {
       nodeId,
-      reason: asSentence(rewordStored(plain(facts))),
+      reason: asSentence(plain(verdict === undefined ? reason : formatWithoutError(verdict))),
       topic,
       partition,
-      offset: /offset (\d+)/.exec(facts)?.[1] ?? committed,
-      error: error && plain(error),
-      stillMs: count === undefined ? undefined : Number(count) * (unit === 's' ? 1000 : 60_000),
+      offset: offset < 0 ? committed : offset,
+      error: (verdict && plain(errorOfVerdict(verdict))) || undefined,
+      stillMs,
     };
   });
   // Entries with an error come first, because they say most about the cause.
   return all.toSorted((a, b) => Number(a.error === undefined) - Number(b.error === undefined));
 }
 
-const isAt = (one: GroupPartition, topic?: string, partition?: string): boolean =>
-  one.topic === topic && String(one.partition) === partition;
+const isAt = (one: GroupPartition, topic?: string, partition?: number): boolean =>
+  one.topic === topic && one.partition === partition;
 
 const ORDER = Object.keys(GROUP_STATUSES);
 
@@ -76,7 +80,7 @@ export function headingOf(one: ConsumerGroup): { headline: string; rest: string;
       state === 'unknown'
         ? `The state of group ${name} is unknown.`
         : `Group ${name} is ${(GROUP_STATUSES[state] ?? GROUP_STATUSES.unknown)[1]}.`,
-    rest: standstills.some(({ reason }) => /has failed \d+ times/.test(reason)) ? 'A record keeps failing.' : '',
-    lead: `${standstills.length > 0 ? '' : asSentence(rewordStored(plain(detail)))} ${lag}`.trim(),
+    rest: one.reasons?.some(({ reasonFacts }) => reasonFacts?.kind === 'failing') ? 'A record keeps failing.' : '',
+    lead: `${standstills.length > 0 ? '' : asSentence(plain(detail))} ${lag}`.trim(),
   };
 }

@@ -1,6 +1,6 @@
 /** One consumer group: why it is stuck, and its partitions. */
 import type { ConsumerGroup, ConsumerGroups, GroupPartition } from '@muster/contracts';
-import { kafkaProblems, plain, formatNumber, rewordStored } from '@muster/explain';
+import { kafkaProblems, plain, formatNumber } from '@muster/explain';
 import { type ReactNode, useMemo, useState } from 'react';
 import { Link, Redirect, useSearchParams } from 'wouter';
 import { nowUnixMs } from '../../data/clock.js';
@@ -142,7 +142,7 @@ function Row(one: GroupPartition): ReactNode {
       </th>
       <td className={table.state}>
         {label}
-        <small>{rewordStored(plain(detail))}</small>
+        <small>{plain(detail)}</small>
       </td>
       <LagCells {...one} />
       <td className={table.number} data-name="Offset">

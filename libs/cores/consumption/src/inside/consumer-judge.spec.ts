@@ -1,4 +1,4 @@
-import { ConsumerJudge, type ConsumerVerdict, type FetchWatch, POLL_INSIDE_MS } from './consumer-judge.js';
+import { ConsumerJudge, type ConsumerState, type FetchWatch, POLL_INSIDE_MS } from './consumer-judge.js';
 
 const AT = { topic: 'orders', partition: 3 };
 
@@ -7,7 +7,7 @@ function consumer(fetches: FetchWatch = 'reported', toleranceMs = 0) {
   judge.group = 'billing';
   judge.assigned([AT]);
   let nowMs = 0;
-  const after = (seconds: number, meanwhile?: () => void): ConsumerVerdict => {
+  const after = (seconds: number, meanwhile?: () => void): ConsumerState => {
     for (const endMs = nowMs + seconds * 1000; nowMs < endMs; nowMs += POLL_INSIDE_MS) {
       meanwhile?.();
       judge.poll(nowMs);
@@ -25,8 +25,15 @@ test('a handler that hangs is named with partition, offset and what waits, until
   expect(after(6)).toEqual({
     state: 'stuck',
     cause: 'hanging',
-    reason:
-      'it holds partition 3 of "orders" for group "billing", has not moved for 12 s, and at least 4,211 records wait; its handler hangs at offset 100',
+    verdict: {
+      kind: 'hanging',
+      group: 'billing',
+      topic: 'orders',
+      partition: 3,
+      offset: 100,
+      stillMs: 12_000,
+      waiting: 4211,
+    },
   });
   work.finished(100);
   expect(after(1).state).toBe('flowing');
@@ -72,7 +79,7 @@ test('a record that keeps failing is named through restarts and repeats of earli
     judge.joining();
   };
   expect(after(7, attempt)).toMatchObject({
-    reason: expect.stringContaining('offset 7 has failed 14 times: no such customer'),
+    verdict: { kind: 'failing', offset: 7, count: 14, error: 'no such customer' },
   });
   judge.assigned([AT]);
   work.finished(7);
@@ -93,7 +100,7 @@ test.each([
   ['the loss of the partition', (judge: ConsumerJudge) => judge.assigned([]), 10],
 ])('a record that keeps failing is named through %s', (_, between, seconds) => {
   const { judge, after } = consumer('unwatched');
-  const attempt = (): ConsumerVerdict => {
+  const attempt = (): ConsumerState => {
     between(judge);
     after(seconds);
     judge.assigned([AT]);
@@ -106,7 +113,7 @@ test.each([
   expect([attempt(), attempt(), attempt()]).toMatchObject([
     { state: 'idle' },
     { state: 'idle' },
-    { reason: expect.stringContaining('offset 10 has failed 3 times: no such customer') },
+    { verdict: { kind: 'failing', offset: 10, count: 3, error: 'no such customer' } },
   ]);
   expect(judge.needsRestart).toBe(false);
 });
@@ -131,7 +138,7 @@ test('a handler that succeeds and seeks back is stuck until it reads something n
   };
   expect(after(8, () => read(10, 11))).toMatchObject({
     cause: 'failing',
-    reason: expect.stringContaining('it has gone back to offset 10 15 times'),
+    verdict: { kind: 'repeating', offset: 10, count: 15 },
   });
   read(12);
   expect(after(1).state).toBe('flowing');
@@ -164,7 +171,7 @@ test('a crash names the record that caused it, and needs a restart', () => {
   judge.crashed('x is null');
   expect(after(600)).toMatchObject({
     cause: 'crashed',
-    reason: expect.stringContaining('does not restart: offset 7 of partition 3 of "orders" has failed: x is null'),
+    verdict: { kind: 'crashed', error: 'x is null', record: { topic: 'orders', partition: 3, offset: 7 } },
   });
   expect(judge.needsRestart).toBe(true);
 });
@@ -172,7 +179,7 @@ test('a crash names the record that caused it, and needs a restart', () => {
 test('a restart does not help a consumer that lacks a codec', () => {
   const { judge, after } = consumer();
   judge.crashed('KafkaJSNotImplemented', 'Snappy');
-  expect(after(1)).toMatchObject({ reason: expect.stringMatching(/no codec .* Snappy$/) });
+  expect(after(1)).toMatchObject({ verdict: { kind: 'no-codec', codec: 'Snappy' } });
   expect(judge.needsRestart).toBe(false);
 });
 

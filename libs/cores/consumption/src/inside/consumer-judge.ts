@@ -3,9 +3,9 @@
  *
  * Only observed time counts: a process that was suspended, or a clock that jumps, makes no consumer stuck.
  */
-import type { Backlog, TopicPartition } from '@muster/contracts';
+import type { Backlog, ConsumerCrash, ConsumerVerdict, TopicPartition } from '@muster/contracts';
+import { groupInCheck } from '../group-name.js';
 import { BATCH_MS_MAX, StallTolerance, RECOVERY_MS } from '../stall-tolerance.js';
-import { groupInCheck, place, quoted, standstill } from '../texts.js';
 import { LagMeter } from './lag-meter.js';
 import { type Failure, PartitionWork } from './partition-work.js';
 
@@ -24,9 +24,12 @@ const SUSPENDED_MS = 10_000;
 const RATE_RECORDS = 10_000;
 
 export type StuckCause = 'hanging' | 'failing' | 'not-fetching' | 'crashed';
-export type ConsumerVerdict =
+export type ConsumerState =
   | { readonly state: 'idle' | 'flowing' | 'working' | 'paused' | 'waiting' | 'joining' }
-  | { readonly state: 'stuck'; readonly cause: StuckCause; readonly reason: string };
+  | { readonly state: 'stuck'; readonly cause: StuckCause; readonly verdict: ConsumerVerdict };
+
+/** Kafka's answer behind the error of a client. */
+export type KafkaRefusal = Pick<Extract<ConsumerCrash, { kind: 'refused' }>, 'code' | 'topic'>;
 
 /** How a dead fetch loop shows: fetches stop being `reported`, it is `inferred` from records that wait, or not at all. */
 export type FetchWatch = 'reported' | 'inferred' | 'unwatched';
@@ -42,10 +45,9 @@ export class ConsumerJudge {
   private readonly handler: StallTolerance;
   private readonly fetching: StallTolerance;
   private readonly lag = new LagMeter();
-  private verdict: ConsumerVerdict = { state: 'joining' };
+  private current: ConsumerState = { state: 'joining' };
   private isJoining = true;
-  private crash: string | null = null;
-  private lacksCodec = false;
+  private crash: ConsumerCrash | null = null;
   private hasFetched = false;
   /** Observed time without a fetch and without a handler at work. */
   private silentMs = 0;
@@ -121,13 +123,15 @@ export class ConsumerJudge {
     this.hasFetched = true;
   }
 
-  /** The consumer has stopped, and does not restart by itself. `refusal` words Kafka's answer behind the error. */
-  crashed(error: string, missingCodec?: string, refusal?: string): void {
+  /** The consumer has stopped, and does not restart by itself. */
+  crashed(error: string, missingCodec?: string, refusal?: KafkaRefusal): void {
+    const { group } = this;
     const fatal = this.held.find(({ failure }) => failure?.error === error);
-    this.crash =
-      fatal === undefined ? (refusal ?? error) : `offset ${fatal.offset} of ${place(fatal)} has failed: ${error}`;
-    this.lacksCodec = missingCodec !== undefined;
-    if (this.lacksCodec) this.crash = `its client has no codec for records that are compressed with ${missingCodec}`;
+    if (missingCodec !== undefined) this.crash = { kind: 'no-codec', group, codec: missingCodec };
+    else if (fatal !== undefined) {
+      const { topic, partition, offset } = fatal;
+      this.crash = { kind: 'crashed', group, error, record: { topic, partition, offset } };
+    } else this.crash = refusal ? { kind: 'refused', group, ...refusal } : { kind: 'crashed', group, error };
   }
 
   get hasCrashed(): boolean {
@@ -136,15 +140,15 @@ export class ConsumerJudge {
 
   /** Whether a restart of the process would help. It does not for a record that always fails, or absent brokers. */
   get needsRestart(): boolean {
-    const { verdict } = this;
-    if (verdict.state !== 'stuck' || verdict.cause === 'failing') return false;
-    return verdict.cause === 'crashed' ? !this.lacksCodec : this.graceMs === 0;
+    const { current } = this;
+    if (current.state !== 'stuck' || current.cause === 'failing') return false;
+    return current.cause === 'crashed' ? current.verdict.kind !== 'no-codec' : this.graceMs === 0;
   }
 
   /** True while the consumer makes no progress. Whether the brokers answer then decides who is at fault. */
   get needsBrokerCheck(): boolean {
     if (this.isJoining) return false;
-    if (this.verdict.state === 'stuck') return this.verdict.cause === 'hanging';
+    if (this.current.state === 'stuck') return this.current.cause === 'hanging';
     if (this.silentMs >= FETCH_MS_MIN / 2) return true;
     return this.held.some(({ stillMs }) => stillMs >= this.handler.limitMs - ASK_AHEAD_MS);
   }
@@ -154,7 +158,7 @@ export class ConsumerJudge {
     if (answer === 'rebalancing') this.silentMs = 0;
   }
 
-  poll(nowMs: number): ConsumerVerdict {
+  poll(nowMs: number): ConsumerState {
     const gapMs = Math.max(0, nowMs - (this.polledAtMs ?? nowMs));
     const passedMs = Math.min(2 * POLL_INSIDE_MS, gapMs);
     this.polledAtMs = nowMs;
@@ -164,10 +168,10 @@ export class ConsumerJudge {
     this.timeFetches(passedMs, nowMs);
     for (const work of this.held) this.timeWork(work, passedMs, nowMs);
     for (const work of this.lost) this.timeLost(work, passedMs);
-    const stuck = this.whyStuck();
-    const isExcused = this.graceMs > 0 && this.verdict.state !== 'stuck' && this.crash === null;
-    this.verdict = stuck === null ? { state: this.state() } : isExcused ? { state: 'waiting' } : stuck;
-    return this.verdict;
+    const found = this.whyStuck();
+    const isExcused = this.graceMs > 0 && this.current.state !== 'stuck' && this.crash === null;
+    this.current = found === null ? { state: this.state() } : isExcused ? { state: 'waiting' } : found;
+    return this.current;
   }
 
   /** Undefined while the consumer is up to date. */
@@ -182,7 +186,7 @@ export class ConsumerJudge {
   }
 
   private timeLag(passedMs: number, wasSuspended: boolean): void {
-    const isHeldUp = this.verdict.state === 'stuck' || this.verdict.state === 'waiting';
+    const isHeldUp = this.current.state === 'stuck' || this.current.state === 'waiting';
     if (wasSuspended || isHeldUp || this.isJoining || this.graceMs > 0) this.lag.interrupt();
     this.lag.poll(this.held, passedMs);
   }
@@ -245,52 +249,48 @@ export class ConsumerJudge {
     return Math.max(this.handler.limitMs, Math.min(BATCH_MS_MAX, 3 * recordMs * (inHand - 1)));
   }
 
-  private whyStuck(): ConsumerVerdict | null {
-    if (this.crash !== null) {
-      const reason = `its consumer of group ${quoted(this.group)} has crashed and does not restart: ${this.crash}`;
-      return { state: 'stuck', cause: 'crashed', reason };
-    }
+  private whyStuck(): ConsumerState | null {
+    if (this.crash !== null) return stuck('crashed', this.crash);
     for (const work of this.held)
-      if (work.slow?.state === 'repeated') {
-        const why = `its handler outlasts the session timeout, so the group rebalances and repeats offset ${work.slow.offset}`;
-        return this.stuck('failing', work, work.slow.forMs, why);
-      }
+      if (work.slow?.state === 'repeated')
+        return stuck('failing', {
+          kind: 'outlasting',
+          ...this.standstill(work, work.slow.forMs),
+          offset: work.slow.offset,
+        });
     const hanging = this.held.find((work) => work.stillMs > this.allowanceMs(work));
     if (hanging !== undefined)
-      return this.stuck('hanging', hanging, hanging.stillMs, `its handler hangs at offset ${hanging.offset}`);
-    for (const work of this.held) {
-      const { failure, repetition } = work;
-      if (failure !== null && this.persists(failure)) {
-        const fails = `offset ${failure.offset} has failed ${failure.count} times`;
-        return this.stuck('failing', work, failure.forMs, failure.error === '' ? fails : `${fails}: ${failure.error}`);
+      return stuck('hanging', {
+        kind: 'hanging',
+        ...this.standstill(hanging, hanging.stillMs),
+        offset: hanging.offset,
+      });
+    for (const work of this.held)
+      for (const [kind, attempts] of [
+        ['failing', work.failure],
+        ['repeating', work.repetition],
+      ] as const) {
+        if (attempts === null || !this.persists(attempts)) continue;
+        const { offset, count, error, forMs } = attempts;
+        return stuck('failing', { kind, ...this.standstill(work, forMs), offset, count, error });
       }
-      if (repetition !== null && this.persists(repetition)) {
-        const { offset, count, forMs } = repetition;
-        return this.stuck('failing', work, forMs, `it has gone back to offset ${offset} ${count} times`);
-      }
-    }
     const unfinished = this.silentMs > this.fetching.limitMs ? this.unfinished() : undefined;
     if (unfinished === undefined) return null;
-    const why =
-      this.fetches === 'reported'
-        ? 'it has stopped fetching although the brokers answer'
-        : `it does not go on with offset ${unfinished.offset}`;
-    return this.stuck('not-fetching', unfinished, this.silentMs, why);
+    const standstill = this.standstill(unfinished, this.silentMs);
+    return this.fetches === 'reported'
+      ? stuck('not-fetching', { kind: 'not-fetching', ...standstill })
+      : stuck('not-fetching', { kind: 'not-advancing', ...standstill, offset: unfinished.offset });
   }
 
   private persists({ isCurrent, count, forMs }: Failure): boolean {
     return isCurrent && count >= FAILURES_MIN && forMs > this.handler.limitMs;
   }
 
-  private stuck(cause: StuckCause, work: PartitionWork, stillMs: number, why: string): ConsumerVerdict {
-    return {
-      state: 'stuck',
-      cause,
-      reason: `${standstill(this.group, work, stillMs, work.waiting, 'lower-bound')}; ${why}`,
-    };
+  private standstill({ topic, partition, waiting }: PartitionWork, stillMs: number) {
+    return { group: this.group, topic, partition, stillMs: Math.round(stillMs), waiting };
   }
 
-  private state(): Exclude<ConsumerVerdict['state'], 'stuck'> {
+  private state(): Exclude<ConsumerState['state'], 'stuck'> {
     if (this.isJoining) return 'joining';
     if (this.held.some(({ isPostponed }) => isPostponed)) return 'waiting';
     if (this.held.some(({ isPaused }) => isPaused)) return 'paused';
@@ -298,6 +298,8 @@ export class ConsumerJudge {
     return this.idleMs < HANDLER_MS_MIN ? 'flowing' : 'idle';
   }
 }
+
+const stuck = (cause: StuckCause, verdict: ConsumerVerdict): ConsumerState => ({ state: 'stuck', cause, verdict });
 
 /** Null once the record is not tried any more. A pause between two attempts may be of any length. */
 function aged(failure: Failure | null, passedMs: number, isPaused: boolean): Failure | null {

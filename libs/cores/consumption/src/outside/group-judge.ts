@@ -2,10 +2,10 @@
  * Judges the partitions of one group by what brokers know. A partition is stuck when a record has waited in it for longer
  * than the group's own habits explain: how often it commits, how long it has taken before, and how much it has in hand.
  */
-import type { ConsumerGroup, ConsumptionState, GroupPartition } from '@muster/contracts';
+import type { ConsumerGroup, ConsumerVerdict, ConsumptionState, GroupPartition } from '@muster/contracts';
+import { formatCount, formatPartition, formatVerdict, formatVerdictCause } from '@muster/wording';
 import { BATCH_MS_MAX, StallTolerance, RECOVERY_MS } from '../stall-tolerance.js';
 import { RANK, REASONS_MAX } from '../states.js';
-import { duration, place, recordsWait, standstill } from '../texts.js';
 import { type Doubt, PartitionTrack } from './partition-track.js';
 import type { GroupReading, Owner, PartitionReading, Recognise } from './reading.js';
 
@@ -33,8 +33,6 @@ const NO_OPINION = {
   unread: 'the offsets that wait may be transaction markers: allow Read on the topic to find out',
   new: 'records wait, and no commit was seen yet',
 } as const;
-
-const HOLDS_ON = 'it does not give the partition up to the member that is to take it';
 
 export class GroupJudge {
   /** To be resolved before the next poll. */
@@ -75,18 +73,22 @@ export class GroupJudge {
     }
   }
 
-  /** Members of the cluster that hold a stuck partition, each with the reason. */
-  blamed(): Map<string, string> {
-    const reasons = new Map<string, string>();
+  /** Members of the cluster that hold a stuck partition, each with the verdict. */
+  blamed(): Map<string, ConsumerVerdict> {
+    const verdicts = new Map<string, ConsumerVerdict>();
     for (const track of this.isBlind ? [] : this.tracks) {
       const nodeId = track.isStuck ? this.memberOf(track.reading.owner)?.nodeId : undefined;
-      if (nodeId === undefined || reasons.has(nodeId)) continue;
-      const sentence = standstill(this.group, track, track.stillMs(this.nowMs), track.lag);
+      if (nodeId === undefined || verdicts.has(nodeId)) continue;
+      const standstill = this.standstill(track, track.stillMs(this.nowMs));
       const { committed, awaited } = track.reading;
-      const why = awaited === undefined ? `the brokers see no commit after offset ${committed}` : HOLDS_ON;
-      reasons.set(nodeId, `${sentence}; ${why}`);
+      verdicts.set(
+        nodeId,
+        awaited === undefined
+          ? { kind: 'uncommitted', ...standstill, offset: committed ?? -1 }
+          : { kind: 'not-releasing', ...standstill },
+      );
     }
-    return reasons;
+    return verdicts;
   }
 
   partitions(): GroupPartition[] {
@@ -116,11 +118,14 @@ export class GroupJudge {
     return {
       group: this.group,
       state: worst?.state ?? 'unknown',
-      detail: worst === undefined || worst.state === 'unknown' || detail === '' ? detail : `${place(worst)}: ${detail}`,
+      detail:
+        worst === undefined || worst.state === 'unknown' || detail === ''
+          ? detail
+          : `${formatPartition(worst)}: ${detail}`,
       lagRecords: measured.length === 0 ? null : measured.reduce((sum, it) => sum + (it.lagRecords ?? 0), 0),
       lagSeconds: measured.length === 0 ? null : measured.reduce((most, it) => Math.max(most, it.lagSeconds ?? 0), 0),
       stuckPartitions: stuck.length,
-      ...(stuck.length === 0 ? {} : { reasons: reasonsOf(stuck) }),
+      ...(stuck.length === 0 ? {} : { reasons: this.reasons() }),
       members: [...new Set([...this.known.values()].flatMap((member) => member?.nodeId ?? []))],
       topics: [...new Set(partitions.map(({ topic }) => topic))].toSorted(),
     };
@@ -180,31 +185,51 @@ export class GroupJudge {
     }
   }
 
+  private standstill({ topic, partition, lag }: PartitionTrack, stillMs: number) {
+    return { group: this.group, topic, partition, stillMs: Math.round(stillMs), waiting: lag };
+  }
+
+  /** Null unless the partition is stuck. It stays so when the group expels its owner, until it moves or another takes it. */
+  private verdictOn(track: PartitionTrack): ConsumerVerdict | null {
+    const { owner, awaited } = track.reading;
+    if (track.isStuck) {
+      const kind = awaited === undefined || owner === null ? 'partition-still' : 'partition-withheld';
+      return { kind, ...this.standstill(track, track.stillMs(this.nowMs)) };
+    }
+    const forMs = this.nowMs - Math.max(this.phaseSinceMs, track.movedAtMs);
+    const isEndless = this.phase === 'rebalancing' && awaited === undefined && forMs > TURN_MS_MAX && track.lag > 1;
+    return isEndless ? { kind: 'rebalancing', ...this.standstill(track, forMs) } : null;
+  }
+
+  /** The first stuck partition of each owner. */
+  private reasons(): NonNullable<ConsumerGroup['reasons']> {
+    const byOwner = new Map<string | null, NonNullable<ConsumerGroup['reasons']>[number]>();
+    for (const track of this.tracks) {
+      const { owner } = track.reading;
+      const nodeId = this.memberOf(owner)?.nodeId ?? null;
+      const key = owner && (nodeId ?? `${owner.clientId} ${owner.host}`);
+      const verdict = !byOwner.has(key) && this.stateOf(track)[0] === 'stuck' ? this.verdictOn(track) : null;
+      if (verdict !== null) byOwner.set(key, { nodeId, reason: formatVerdict(verdict), reasonFacts: verdict });
+    }
+    return [...byOwner.values()].slice(0, REASONS_MAX);
+  }
+
   private stateOf(track: PartitionTrack): readonly [ConsumptionState, string] {
     const { nowMs, phase } = this;
     const { log, committed, owner, awaited } = track.reading;
-    const stillMs = track.stillMs(nowMs);
     if (phase !== 'settled' && phase !== 'rebalancing') return ['unknown', NO_OPINION[phase]];
     if (typeof log === 'string') return ['unknown', NO_OPINION[log]];
     if (committed === null) return ['unknown', NO_OPINION.uncommitted];
-    // It stays stuck when the group expels its owner, until it moves or another takes it.
-    if (track.isStuck) {
-      const still = `has not moved for ${duration(stillMs)}, and ${recordsWait(track.lag)}`;
-      return ['stuck', awaited === undefined || owner === null ? still : `${still}; its owner does not give it up`];
-    }
+    const verdict = this.verdictOn(track);
+    if (verdict !== null) return ['stuck', formatVerdictCause(verdict)];
     if (awaited !== undefined) return ['unknown', NO_OPINION.moving];
-    if (phase === 'rebalancing') {
-      const forMs = nowMs - Math.max(this.phaseSinceMs, track.movedAtMs);
-      const isEndless = forMs > TURN_MS_MAX && track.lag > 1;
-      return isEndless
-        ? ['stuck', `the group has been rebalancing for ${duration(forMs)}`]
-        : ['unknown', NO_OPINION[phase]];
-    }
+    if (phase === 'rebalancing') return ['unknown', NO_OPINION[phase]];
     const notice = track.recentNotice(nowMs);
     if (notice !== null) return notice;
     if (track.lag <= 1) return [track.flowState(nowMs), ''];
     if (nowMs - track.movedAtMs >= this.limitMs) {
-      if (owner === null) return ['unowned', `nobody holds it, and ${recordsWait(track.lag)}`];
+      if (owner === null)
+        return ['unowned', `nobody holds it, and ${formatCount(track.lag, 'record waits', 'records wait')}`];
       if (this.memberOf(owner)?.says === 'paused') return ['paused', ''];
       if (track.proof === 'refused') return ['unknown', NO_OPINION.unread];
     }
@@ -217,11 +242,3 @@ const withHolder = (reading: PartitionReading, before: Owner | null): PartitionR
   reading.owner === null && before !== null && reading.awaited?.includes(before.memberId) === true
     ? { ...reading, owner: before }
     : reading;
-
-/** The first stuck partition of each owner. */
-function reasonsOf(stuck: readonly GroupPartition[]): NonNullable<ConsumerGroup['reasons']> {
-  const byOwner = Map.groupBy(stuck, ({ owner }) => owner && (owner.nodeId ?? `${owner.clientId} ${owner.host}`));
-  return [...byOwner.values()]
-    .slice(0, REASONS_MAX)
-    .map(([first]) => ({ nodeId: first!.owner?.nodeId ?? null, reason: `${place(first!)}: ${first!.detail}` }));
-}

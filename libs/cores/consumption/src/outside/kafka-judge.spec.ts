@@ -86,7 +86,11 @@ test('a standstill is found in 25 s, outlasts the expulsion of its owner, and is
   const scene = new Scene();
   expect(scene.after(20, 100, 0).state).toBe('flowing');
   expect(scene.after(5, 100, 0)).toMatchObject({ state: 'stuck', lagRecords: 500, lagSeconds: 20, stuckPartitions: 1 });
-  expect(scene.judge.groups.get('billing')?.blamed().get('billing-2')).toContain('20 s, and 500 records wait');
+  expect(scene.judge.groups.get('billing')?.blamed().get('billing-2')).toMatchObject({
+    kind: 'uncommitted',
+    stillMs: 20_000,
+    waiting: 500,
+  });
   scene.owner = null;
   expect(scene.after(60, 100, 0).state).toBe('stuck');
   scene.owner = { ...OWNER, memberId: 'm-2' };
@@ -153,7 +157,11 @@ test('while a partition is moved the others are judged, and an owner that holds 
   scene.instead = { owner: null, awaited: [OWNER.memberId] };
   expect(scene.after(20, 100, 0)).toMatchObject({ state: 'flowing', stuckPartitions: 0 });
   expect(scene.after(40, 100, 0).reasons).toEqual([
-    { nodeId: 'billing-2', reason: expect.stringMatching(/^partition 3 .* its owner does not give it up$/) },
+    {
+      nodeId: 'billing-2',
+      reason: expect.any(String),
+      reasonFacts: expect.objectContaining({ kind: 'partition-withheld', partition: 3 }),
+    },
   ]);
-  expect(scene.judge.groups.get('billing')?.blamed().get('billing-2')).toContain('does not give the partition up');
+  expect(scene.judge.groups.get('billing')?.blamed().get('billing-2')).toMatchObject({ kind: 'not-releasing' });
 });

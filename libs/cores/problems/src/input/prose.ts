@@ -3,8 +3,8 @@
  * file is the only place in the diagnosis that reads such text. Give a new fact a field in the contracts instead
  * of a parser here.
  */
-import type { ConsumerGroup, Failures, Problem } from '@muster/contracts';
-import { causeOf, failedCheckIn, isOfFailedRequests, lastWordsIn, reasonsOf, stuckHandlerIn } from '@muster/explain';
+import type { Failures, Problem } from '@muster/contracts';
+import { causeOf, failedCheckIn, isOfFailedRequests, lastWordsIn } from '@muster/explain';
 import { addressIn, type Crashes } from '@muster/reports';
 import type { Watched } from './facts.js';
 
@@ -95,14 +95,6 @@ export function parseMention(text = ''): Mention {
 export const identifyCheckError = ({ failing }: Watched): string | undefined => failing?.detail;
 export const parseCheckError = ({ failing }: Watched): Mention => parseMention(failing?.detail);
 export const parseLastWords = ({ lastWords }: Pick<Crashes, 'lastWords'>): Mention => parseMention(lastWords);
-export const parseConsumerReason = ({ reason }: { readonly reason: string }): Mention => parseMention(reason);
-
-/** True if the stated reason for a stuck consumer is that its message handler does not return. */
-export const isHandlerHeld = ({ reason }: { readonly reason: string }): boolean => stuckHandlerIn(reason) !== undefined;
-
-/** True if the group's message handler takes so long that Kafka takes the consumer's partitions away. */
-export const isHandlerTooSlow = (group: ConsumerGroup): boolean =>
-  stuckHandlerIn(reasonsOf(group)[0] ?? '') === 'outlasts';
 
 /**
  * True if the name of the problem's cause ends with the given `HOST:PORT`, as `Kafka at broker:9092` does. The name

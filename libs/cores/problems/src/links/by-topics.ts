@@ -3,10 +3,11 @@
  * topic receives no records, and requests that get no reply.
  */
 import type { ConsumerGroup } from '@muster/contracts';
+import { errorOfVerdict } from '@muster/explain';
 import { FAILURES_MIN, isHandler } from '@muster/reports';
 import { hasWaited, isOwnFault } from '../input/errors.js';
 import { type Facts, getFreshReport, buildConsumerGroupKey } from '../input/facts.js';
-import { isHandlerHeld, parseConsumerReason } from '../input/prose.js';
+import { parseMention } from '../input/prose.js';
 import { countSlowCalls } from '../symptoms/of-calls.js';
 import { filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
@@ -31,7 +32,7 @@ export function explainStuckGroups(graph: Graph, { facts }: Context): void {
 
 function holdsUpConsumer(
   { symptom, calls }: MemberCalls,
-  consumer: { reason: string },
+  { reason, reasonFacts: verdict }: NonNullable<ConsumerGroup['reasons']>[number],
   graph: Graph,
   facts: Facts,
 ): boolean {
@@ -51,8 +52,10 @@ function holdsUpConsumer(
     );
     return hasLinkedHandler || failsOnTheseCalls || symptom.isBlocking;
   }
-  if (isHandlerHeld(consumer)) return symptom.isWaiting && countSlowCalls(calls) > 0;
-  return hasLinkedHandler || (symptom.isFailing && parseConsumerReason(consumer).isQuoting(calls.failures));
+  const isHandlerHeld = verdict?.kind === 'hanging' || verdict?.kind === 'outlasting';
+  if (isHandlerHeld) return symptom.isWaiting && countSlowCalls(calls) > 0;
+  const error = verdict === undefined ? reason : errorOfVerdict(verdict);
+  return hasLinkedHandler || (symptom.isFailing && parseMention(error).isQuoting(calls.failures));
 }
 
 /** Adds a symptom for each group that reads a topic to which sends fail, so that the group is listed as affected. */

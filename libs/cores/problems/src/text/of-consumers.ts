@@ -1,13 +1,22 @@
 /** Words the causes that lie in consumer groups, in messages without a consumer, and in jobs under a lease. */
 import type { ConsumerGroup, GroupBacklog } from '@muster/contracts';
-import { formatCount, formatNames, formatNumber, formatSeconds, plain, reasonsOf, stuckRemedy } from '@muster/explain';
+import {
+  adviseOnVerdict,
+  asSentence,
+  formatCount,
+  formatNames,
+  formatNumber,
+  formatSeconds,
+  plain,
+  reasonsOf,
+} from '@muster/explain';
 import { sumBy } from '@muster/reports';
 import { type Facts, listServiceNames } from '../input/facts.js';
 import { truncate } from '../input/limits.js';
 import type { Breakdown } from '../links/breakdown.js';
 import { filterByKind, type GroupSymptom, type JobSymptom, type UnconsumedSymptom } from '../symptoms/symptom.js';
 import { isScript } from '../verdict/of-consumers.js';
-import { joinSentences, quoteStored } from './phrases.js';
+import { joinSentences } from './phrases.js';
 import { adviseOnRelease } from './rollouts.js';
 import type { Wording, WordingContext, Words } from './words.js';
 
@@ -19,7 +28,7 @@ const JOB_ERROR_LENGTH_MAX = 400;
 /** Makes a sentence of the reason. A node id at its start is not capitalised, because that would be another id. */
 function formatGroupReason(reason: string, { members }: ConsumerGroup): string {
   const nodeId = members.find((member) => reason.startsWith(`${member}: `));
-  return nodeId === undefined ? quoteStored(reason) : `${nodeId}: ${quoteStored(reason.slice(nodeId.length + 2))}`;
+  return nodeId === undefined ? asSentence(reason) : `${nodeId}: ${asSentence(reason.slice(nodeId.length + 2))}`;
 }
 
 function wordGroupCondition({ group, condition }: GroupSymptom): Words {
@@ -44,7 +53,7 @@ function wordGroupCondition({ group, condition }: GroupSymptom): Words {
       formatGroupReason(firstReason, group),
       reasons.length > 1 && `${formatCount(reasons.length, 'consumer')} are stuck.`,
     ),
-    advice: stuckRemedy(plain(firstReason)),
+    advice: adviseOnVerdict(group.reasons?.[0]?.reasonFacts),
   };
 }
 

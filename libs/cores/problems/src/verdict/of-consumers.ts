@@ -1,7 +1,6 @@
 /** Judges the causes that lie in consumer groups, in the Kafka that holds them, and in jobs under a lease. */
 import { listCallingServices } from '@muster/reports';
 import type { Fault } from '../input/fault.js';
-import { isHandlerTooSlow } from '../input/prose.js';
 import type { GroupSymptom, JobSymptom, UnheldSymptom } from '../symptoms/symptom.js';
 import { blameDestinations, blameGroup, blameService } from './suspects.js';
 import type { Judge } from './verdict.js';
@@ -9,7 +8,7 @@ import type { Judge } from './verdict.js';
 function findGroupFault({ condition, group }: GroupSymptom): Fault {
   if (condition === 'overtaken') return 'records-lost';
   if (condition === 'unowned') return 'group-unowned';
-  return isHandlerTooSlow(group) ? 'evicted' : 'consumer-stuck';
+  return group.reasons?.[0]?.reasonFacts?.kind === 'outlasting' ? 'evicted' : 'consumer-stuck';
 }
 
 export const judgeGroup: Judge<'group'> = ({ symptoms }) => {

@@ -23,9 +23,10 @@ function stopConsumer(shop: Shop): void {
 }
 
 function poisonPartition(shop: Shop): void {
-  const reason = `it holds partition 3 of "order-placed" for group "billing", has not moved for 40 s, and 1,250 records wait; offset 8812 has failed 12 times: ${BUG.error}`;
-  const group = { group: 'billing', members: ['billing-1'], stuckPartitions: 1, detail: `billing-1: ${reason}` };
-  see(shop, { groups: [groupIn('stuck', { ...group, reasons: [{ nodeId: 'billing-1', reason }] })] });
+  const at = { topic: 'order-placed', partition: 3, offset: 8812, stillMs: 40_000, waiting: 1250 };
+  const reasonFacts = { kind: 'failing', group: 'billing', ...at, count: 12, error: BUG.error } as const;
+  const group = { group: 'billing', members: ['billing-1'], stuckPartitions: 1 };
+  see(shop, { groups: [groupIn('stuck', { ...group, reasons: [{ nodeId: 'billing-1', reason: '', reasonFacts }] })] });
 }
 
 export const OF_MEMBERS: readonly Example[] = [

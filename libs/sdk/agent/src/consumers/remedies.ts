@@ -1,6 +1,7 @@
 /** Applies the remedy of a stuck consumer, once the leading coordinator has given this member its turn. */
 import type { Logger, RemedyTurn } from '@muster/contracts';
 import { ClientTls, type ClientTlsOptions, exchange } from '@muster/net';
+import { formatVerdict } from '@muster/wording';
 import { errorText } from './error-text.js';
 import type { Watch } from './watch.js';
 
@@ -35,9 +36,9 @@ export class Remedies {
       const { granted, waitMs } = await this.askForTurn(group);
       // A member that has had its turn asks again later than the members that still wait, so that they go first.
       if (Number.isFinite(waitMs)) pauseMs = granted ? waitMs + ASK_EVERY_MS : waitMs;
-      const { verdict } = watch;
-      if (granted !== true || verdict.state !== 'stuck') return;
-      const { reason } = verdict;
+      const { current } = watch;
+      if (granted !== true || current.state !== 'stuck') return;
+      const reason = formatVerdict(current.verdict);
       logger.error(
         { group, reason },
         remedy === 'exit' ? 'this process ends: a consumer is stuck' : 'applying the remedy to a stuck consumer',

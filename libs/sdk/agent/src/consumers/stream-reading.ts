@@ -4,9 +4,9 @@
  * stream flow.
  */
 import type { Readable } from 'node:stream';
-import type { ConsumerJudge, PartitionWork } from '@muster/consumption';
+import type { ConsumerJudge, KafkaRefusal, PartitionWork } from '@muster/consumption';
 import { safely } from '../hooks/guards.js';
-import { describeRefusal } from '../observe/kafka-refusals.js';
+import { identifyRefusal } from '../observe/kafka-refusals.js';
 import type { RecordPlace } from './port.js';
 import { errorText } from './error-text.js';
 
@@ -14,13 +14,13 @@ export class StreamReading {
   private inHand: PartitionWork | null = null;
   private isPaused = false;
   private isPiped = false;
-  private fault: string | null = null;
+  private fault: StreamFault | null = null;
 
   /** `onClosed` is called with the reason why the stream broke, or with null if the stream ended normally. */
   constructor(
     stream: Readable,
     private readonly judge: ConsumerJudge,
-    private readonly onClosed: (fault: string | null) => void,
+    private readonly onClosed: (fault: StreamFault | null) => void,
   ) {
     const [emit, read, pipe] = [stream.emit.bind(stream), stream.read.bind(stream), stream.pipe.bind(stream)];
     stream.emit = (name: string | symbol, ...args: unknown[]): boolean => {
@@ -75,7 +75,12 @@ export class StreamReading {
 }
 
 /** Says why a stream broke. An `AbortError` means that a `for await` loop over the stream was left. */
-const faultOf = (error: unknown): string =>
+const faultOf = (error: unknown): StreamFault =>
   (Object(error) as Error).name === 'AbortError'
-    ? 'the loop that read its stream has ended'
-    : (describeRefusal(error) ?? errorText(error));
+    ? { error: 'the loop that read its stream has ended' }
+    : { error: errorText(error), refusal: identifyRefusal(error) };
+
+interface StreamFault {
+  readonly error: string;
+  readonly refusal?: KafkaRefusal | undefined;
+}

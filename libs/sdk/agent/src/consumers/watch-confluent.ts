@@ -45,7 +45,7 @@ export function watchConfluent(consumer: Consumer, watch: Watch): ConsumerWatch 
   watch.beforeLook = () => {
     const held = heldBy(consumer);
     judge.assigned(held);
-    const mayLag = watch.verdict.state !== 'idle' || ends.hasDoubt;
+    const mayLag = watch.current.state !== 'idle' || ends.hasDoubt;
     if (mayLag && ++polls % POLLS_PER_READING === 0) ends.read(consumer._getInternalClient?.(), held);
     judge.paused(placesIn(consumer.paused()));
     if (judge.needsBrokerCheck) brokers.ask();

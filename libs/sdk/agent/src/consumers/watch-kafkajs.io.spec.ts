@@ -3,6 +3,7 @@ import 'reflect-metadata';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '@muster/testing';
+import { formatVerdict } from '@muster/wording';
 import { Controller, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { EventPattern, Transport } from '@nestjs/microservices';
@@ -108,8 +109,8 @@ else
       const checks = () => bus.beats.at(-1)?.vitals.checks ?? [];
       try {
         for (const [name, ok, detail] of [
-          ['nest-server', false, /^it holds partition 0 of "watched-.*3 records wait; its handler hangs at offset 0$/],
-          ['batch', false, /2 records wait; its handler hangs at offset 1$/],
+          ['nest-server', false, /on partition 0 of "watched-.*3 records waiting; its handler hangs at offset 0$/],
+          ['batch', false, /2 records waiting; its handler hangs at offset 1$/],
           ['late', false, /its handler hangs at offset 0$/],
           ['failing', false, /offset 1 has failed \d+ times: no such customer$/],
           ['unresolved', false, /offset 1 has failed \d+ times: its handler returns without resolving it$/],
@@ -123,7 +124,7 @@ else
           await eventually(
             `${name}: ${detail}`,
             check,
-            (it) => it?.ok === ok && detail.test(it.detail ?? ''),
+            (it) => it?.ok === ok && detail.test(it.verdict ? formatVerdict(it.verdict) : (it.detail ?? '')),
             LIMIT_MS,
           );
         }

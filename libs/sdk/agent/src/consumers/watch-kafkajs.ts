@@ -2,7 +2,7 @@
 import type { TopicPartition } from '@muster/contracts';
 import { before, type Method, safely, wrap } from '../hooks/guards.js';
 import { causesOf } from '../observe/failure.js';
-import { describeRefusal } from '../observe/kafka-refusals.js';
+import { identifyRefusal } from '../observe/kafka-refusals.js';
 import { BrokerCheck } from './broker-check.js';
 import { judgesByMemberId } from './kafkajs-fetches.js';
 import { placesIn, placesOf, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
@@ -164,7 +164,7 @@ class KafkaJsWatch implements ConsumerWatch {
       judge.joining();
       if (restart) return;
       watch.begin(groupId);
-      judge.crashed(errorText(error), missingCodecOf(error), describeRefusal(error));
+      judge.crashed(errorText(error), missingCodecOf(error), identifyRefusal(error));
     });
   }
 

@@ -61,7 +61,7 @@ export function watchPlatformatic(consumer: Consumer, watch: Watch): ConsumerWat
     const reading = new StreamReading(stream, judge, (fault) => {
       readings.delete(reading);
       // The loss of the last stream counts as a crash, because the consumer keeps its partitions and nobody reads them.
-      if (fault !== null && readings.size === 0) judge.crashed(fault);
+      if (fault !== null && readings.size === 0) judge.crashed(fault.error, undefined, fault.refusal);
       else if (readings.size === 0) watch.rest();
     });
     readings.add(reading);

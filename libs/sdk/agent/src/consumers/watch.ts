@@ -1,9 +1,10 @@
 /** Runs the timer and the heartbeat check of one watched consumer. Both exist only between `begin` and `rest`. */
 import { inspect } from 'node:util';
-import { checkOf, ConsumerJudge, type ConsumerVerdict, type FetchWatch, POLL_INSIDE_MS } from '@muster/consumption';
+import { checkOf, ConsumerJudge, type ConsumerState, type FetchWatch, POLL_INSIDE_MS } from '@muster/consumption';
 import type { Logger, TopicPartition } from '@muster/contracts';
+import { formatVerdict } from '@muster/wording';
 import { safely } from '../hooks/guards.js';
-import type { CheckFunction } from '../vitals/checks.js';
+import type { OwnCheck } from '../vitals/checks.js';
 import type { ConsumerStatus, WatchOptions } from './port.js';
 
 export interface Enrolment {
@@ -29,14 +30,14 @@ const LIVENESS_GRACE_MS = 30_000;
 export interface WatchHost {
   readonly logger: Logger;
   /** Adds a watch's check to the heartbeats. Returns null if the agent has stopped. */
-  enrol(watch: Watch, check: CheckFunction): Enrolment | null;
+  enrol(watch: Watch, check: OwnCheck): Enrolment | null;
   /** The watch calls this method at every poll while its consumer is stuck. */
   stuck(watch: Watch): void;
 }
 
 export class Watch {
   readonly judge: ConsumerJudge;
-  verdict: ConsumerVerdict = { state: 'joining' };
+  current: ConsumerState = { state: 'joining' };
   /** This function runs before each poll, to report the state for which the client emits no events. */
   beforeLook: () => void = () => undefined;
   /** Reads which partitions the consumer holds. The function is absent for a client that does not show them. */
@@ -58,10 +59,13 @@ export class Watch {
   }
 
   get status(): ConsumerStatus {
+    const { current } = this;
     const graceMs = this.options.livenessGraceMs ?? LIVENESS_GRACE_MS;
     return {
       group: this.judge.group,
-      ...this.verdict,
+      ...(current.state === 'stuck'
+        ? { state: 'stuck', cause: current.cause, reason: formatVerdict(current.verdict) }
+        : current),
       needsRestart: this.curableMs !== null && this.curableMs >= graceMs,
     };
   }
@@ -69,7 +73,7 @@ export class Watch {
   begin(group: string): void {
     if (this.isClosed || this.enrolment !== null) return;
     this.judge.group = group;
-    this.enrolment = this.host.enrol(this, () => checkOf(this.verdict, this.memberId));
+    this.enrolment = this.host.enrol(this, () => checkOf(this.current, this.memberId));
     if (this.enrolment !== null) this.timer = setInterval(() => safely(() => this.poll()), POLL_INSIDE_MS).unref();
   }
 
@@ -94,7 +98,7 @@ export class Watch {
     this.enrolment = this.curableMs = null;
     this.judge.joining();
     this.judge.assigned([]);
-    this.verdict = { state: 'joining' };
+    this.current = { state: 'joining' };
   }
 
   close(): void {
@@ -104,18 +108,21 @@ export class Watch {
 
   private poll(): void {
     const { group } = this.judge;
-    const wasStuck = this.verdict.state === 'stuck';
+    const wasStuck = this.current.state === 'stuck';
     this.beforeLook();
     if (this.enrolment === null) return;
-    const verdict = (this.verdict = this.judge.poll(performance.now()));
+    const current = (this.current = this.judge.poll(performance.now()));
     this.curableMs = this.judge.needsRestart ? (this.curableMs ?? -POLL_INSIDE_MS) + POLL_INSIDE_MS : null;
-    this.enrolment?.sendMemberId(verdict.state === 'stuck' && this.memberId !== null);
-    if (verdict.state !== 'stuck') {
+    this.enrolment?.sendMemberId(current.state === 'stuck' && this.memberId !== null);
+    if (current.state !== 'stuck') {
       if (wasStuck) this.host.logger.info({ group }, 'the consumer is no longer stuck');
       return;
     }
     if (!wasStuck)
-      this.host.logger.warn({ group, cause: verdict.cause, reason: verdict.reason }, 'a consumer is stuck');
+      this.host.logger.warn(
+        { group, cause: current.cause, reason: formatVerdict(current.verdict) },
+        'a consumer is stuck',
+      );
     this.host.stuck(this);
   }
 }

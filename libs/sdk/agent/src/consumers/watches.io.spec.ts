@@ -58,7 +58,8 @@ test.each([7, '7', 7n])(
     expect(after(8)).toEqual({
       'consumes:billing': {
         ok: false,
-        detail: expect.stringContaining('offset 7 has failed 3 times: no such account'),
+        detail: expect.any(String),
+        verdict: expect.objectContaining({ kind: 'failing', offset: 7, count: 3, error: 'no such account' }),
       },
       'consumes:billing #2': { ok: true, detail: 'idle' },
     });
@@ -107,7 +108,11 @@ test('a handler on the bus is not stuck while it waits for its database or for t
   expect(after(300)).toEqual({ 'consumes:store': { ok: true, detail: 'waiting' } });
   state = 'up';
   expect(after(61)).toEqual({
-    'consumes:store': { ok: false, detail: expect.stringContaining('4 records wait; its handler hangs at offset 5') },
+    'consumes:store': {
+      ok: false,
+      detail: expect.any(String),
+      verdict: expect.objectContaining({ kind: 'hanging', offset: 5, waiting: 4 }),
+    },
   });
 });
 

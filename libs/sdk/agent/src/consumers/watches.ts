@@ -1,7 +1,7 @@
 /** Holds the watched consumers of one process. They are always judged, and an agent also sends them as checks. */
 import { checkNameOf, type FetchWatch, idCheckNameOf } from '@muster/consumption';
 import type { Logger, MessageBus } from '@muster/contracts';
-import type { CheckFunction } from '../vitals/checks.js';
+import type { OwnCheck } from '../vitals/checks.js';
 import { checkNamesByWatch } from './backlogs.js';
 import type { ConsumerPort, ConsumerStatus, ConsumerWatch, WatchableConsumer, WatchOptions } from './port.js';
 import { watchedSubscribe } from './watch-bus.js';
@@ -14,7 +14,7 @@ import { type Enrolment, Watch, type WatchHost } from './watch.js';
 
 /** Lists what an agent does for the consumers that it watches. */
 export interface WatchingMember {
-  registerCheck(name: string, check: CheckFunction): () => void;
+  registerCheck(name: string, check: OwnCheck): () => void;
   /** Runs the check, and sends a heartbeat at once. */
   sendCheck(name: string): void;
   /** The agent's remedy is considered at every poll while the consumer is stuck. */
@@ -56,7 +56,7 @@ export class Watches implements WatchHost {
     return [...this.byCheck.values()].map(({ status }) => status);
   }
 
-  enrol(watch: Watch, check: CheckFunction): Enrolment | null {
+  enrol(watch: Watch, check: OwnCheck): Enrolment | null {
     if (this.isClosed) return null;
     const { group } = watch.judge;
     this.crashedIn(group)?.rest();
@@ -111,7 +111,7 @@ export class Watches implements WatchHost {
   }
 
   /** Adds a check to the heartbeats. If they have no room for it, that is logged, and the consumer is still judged. */
-  private register(group: string, name: string, check: CheckFunction): () => void {
+  private register(group: string, name: string, check: OwnCheck): () => void {
     try {
       return this.member?.registerCheck(name, check) ?? nothing;
     } catch (error) {

@@ -6,7 +6,7 @@ import { protocolErrors, ResponseError } from '@platformatic/kafka';
 import type { Outcome } from '../hooks/guards.js';
 import { CallTable } from '../observe/call-table.js';
 import { failureOf } from '../observe/failure.js';
-import { describeRefusal } from '../observe/kafka-refusals.js';
+import { identifyRefusal } from '../observe/kafka-refusals.js';
 import { failureOfConfluent, findRefusalOfConfluent } from './confluent-sends.js';
 import { followKafkaJsAnswers, followPlatformaticAnswers } from './kafka-answers.js';
 import { beginSend } from './kafka-sends.js';
@@ -115,7 +115,8 @@ test('a refused fetch is described with its topic, and does not count against th
     error = await answerKafkaJs(29, FETCH);
   });
   expect(failures).toBeUndefined();
-  expect(describeRefusal(new Error('crashed', { cause: error }))).toBe(
-    'Kafka returns TOPIC_AUTHORIZATION_FAILED for the topic paid',
-  );
+  expect(identifyRefusal(new Error('crashed', { cause: error }))).toEqual({
+    code: 'TOPIC_AUTHORIZATION_FAILED',
+    topic: 'paid',
+  });
 });

@@ -1,4 +1,5 @@
 /** Says what the error code in a broker's answer means for a client. A code without a name here still counts as an answer. */
+import type { KafkaRefusal } from '@muster/consumption';
 import { type Fields, fieldsOf } from '../hooks/guards.js';
 import { KAFKA_ERROR_NAMES } from './kafka-error-names.js';
 import { shownTopic } from './work-names.js';
@@ -80,10 +81,10 @@ export function noteRefusedTopic(error: unknown, refused: RefusedTopic): void {
   if (typeof error === 'object' && error !== null) refusedTopics.set(error, refused);
 }
 
-/** Returns a phrase such as "Kafka returns INVALID_RECORD for the topic paid", if an answer is behind the error. */
-export function describeRefusal(error: unknown): string | undefined {
+/** Returns Kafka's error code and the topic that it concerns, if an answer is behind the error. */
+export function identifyRefusal(error: unknown): KafkaRefusal | undefined {
   const [refused] = unwrapKafkaError(error).flatMap((inner) => refusedTopics.get(inner) ?? []);
-  if (refused !== undefined) return `Kafka returns ${refused.refusal.code} for the topic ${shownTopic(refused.topic)}`;
+  if (refused !== undefined) return { code: refused.refusal.code, topic: shownTopic(refused.topic) };
   const refusal = findRefusalBehind(error);
-  return refusal && `Kafka returns ${refusal.code}`;
+  return refusal && { code: refusal.code };
 }

@@ -140,3 +140,14 @@ test('any return value of a check becomes a result that a coordinator accepts', 
     },
   ]);
 });
+
+test("only the agent's own checks send a verdict, because that of an application is not redacted", async () => {
+  const checks = new Checks();
+  const verdict = { kind: 'crashed', group: 'billing', error: 'Ada' } as const;
+  checks.registerOwn('own', () => ({ ok: false, verdict }), 1000);
+  checks.register('foreign', () => ({ ok: false, verdict }), 1000, { verbatim: true, isOwn: true } as object);
+  expect(await resultsOf(checks, 2)).toEqual([
+    { name: 'own', ok: false, verdict },
+    { name: 'foreign', ok: false },
+  ]);
+});

@@ -30,6 +30,9 @@ export type CheckOutcome = boolean | { readonly ok: boolean; readonly detail?: s
 export type CheckFunction = () => CheckOutcome | Promise<CheckOutcome>;
 export type AnyCheck = () => CheckOutcome | IndicatorResult | Promise<CheckOutcome | IndicatorResult>;
 
+/** A check of the agent itself. Its result is valid and redacted already, and may have a verdict. */
+export type OwnCheck = () => Omit<CheckResult, 'name'>;
+
 export interface CheckOptions {
   /** While a critical check fails, the member gets no requests. Default: false. */
   readonly critical?: boolean | undefined;
@@ -68,6 +71,7 @@ interface Check {
   readonly timeLimitMs: number;
   readonly run: AnyCheck;
   readonly readDetail: DetailReader;
+  readonly isOwn: boolean;
   /** The interval is null for a check that runs at each heartbeat. */
   readonly intervalMs: number | null;
   /** Only a critical check is damped, so this is null for other checks. */
@@ -94,6 +98,14 @@ export class Checks {
    * Adds a check, and returns a function that removes it. `beatMs` is the time limit of a check without an interval.
    */
   register(name: string, run: Check['run'], beatMs: number, options: CheckOptions = {}): () => void {
+    return this.add(name, run, beatMs, { ...options, isOwn: false });
+  }
+
+  registerOwn(name: string, run: OwnCheck, beatMs: number): () => void {
+    return this.add(name, run, beatMs, { verbatim: true, isOwn: true });
+  }
+
+  private add(name: string, run: Check['run'], beatMs: number, options: CheckOptions & { isOwn: boolean }): () => void {
     const intervalMs = options.intervalMs ?? (options.critical ? CRITICAL_INTERVAL_MS : null);
     const timeLimitMs = options.timeLimitMs ?? intervalMs ?? beatMs;
     if (name === '' || name.length > NAME_LENGTH_MAX)
@@ -114,6 +126,7 @@ export class Checks {
       timeLimitMs,
       run,
       readDetail: options.verbatim === true ? readVerbatim : redactingReader(run, this.hasMessages),
+      isOwn: options.isOwn,
       intervalMs,
       damping,
       timer: null,
@@ -184,7 +197,10 @@ export class Checks {
     const limit = setTimeout(timeOut, Math.min(check.timeLimitMs, TIMER_MS_MAX)).unref();
     let outcome: Outcome;
     try {
-      outcome = outcomeOf(await within(running, () => check.run()), check.readDetail, this.hasMessages);
+      const returned = await within(running, () => check.run());
+      // Only the agent's own checks may send a verdict, because an application's would not be redacted.
+      const verdict = check.isOwn ? (returned as ReturnType<OwnCheck>).verdict : undefined;
+      outcome = { ...outcomeOf(returned, check.readDetail, this.hasMessages), ...(verdict && { verdict }) };
       if (!outcome.ok) link({ class: 'other', code: 'check' });
     } catch (error) {
       outcome = outcomeOfError(error, this.hasMessages);

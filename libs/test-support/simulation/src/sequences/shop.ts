@@ -168,7 +168,7 @@ function describeGroup(fault: Fault | undefined): ConsumerGroup {
   if (fault?.kind !== 'consumers') return { ...group, state: 'flowing', lagRecords: 0, lagSeconds: 0 };
   const behind = { ...group, lagRecords: 900, lagSeconds: 90 };
   if (fault.condition === 'lagging') return { ...behind, state: 'falling-behind' };
-  const reason = 'it holds partition 3 of "orders" for group "invoices" and has not moved for 7 s';
+  const reason = 'it has made no progress on partition 3 of "orders" in group "invoices" for 7 s';
   const reasons = [{ nodeId: 'billing-1', reason }];
   return { ...behind, state: 'stuck', stuckPartitions: 1, detail: `billing-1: ${reason}`, reasons };
 }
