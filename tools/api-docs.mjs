@@ -1,6 +1,6 @@
 /**
- * Writes docs/api/SERVICE.json, the OpenAPI document of each service, as the service itself gives it; `--check` fails
- * when one is not up to date, so that a change of the API is seen in review.
+ * Writes docs/api/SERVICE.json, the OpenAPI document of each service, as the service itself gives it, and topics.json,
+ * the AsyncAPI document. `--check` fails when one is not up to date, so that a change of the API is seen in review.
  *
  * Also fails when an operation has no id, or an answer no schema: a client made from the document would have no name or
  * no type for it. Starts each service alone, on a loopback port and without a bus. Needs a build.
@@ -11,6 +11,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { faultsOfDocument, topicsDocument } from './asyncapi/document.mjs';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const folder = join(root, 'docs', 'api');
@@ -100,17 +101,22 @@ const results = await Promise.allSettled(SERVICES.map(async (service) => [servic
 const failure = results.find(({ status }) => status === 'rejected');
 if (failure !== undefined) throw failure.reason;
 const documents = results.map(({ value }) => value);
-const faults = documents.flatMap(([service, document]) => faultsOf(service, document));
+const topics = `${JSON.stringify(await topicsDocument(), null, 2)}\n`;
+const faults = [
+  ...documents.flatMap(([service, document]) => faultsOf(service, document)),
+  ...(await faultsOfDocument(topics)),
+];
+const texts = [...documents.map(([service, document]) => [service, written(document)]), ['topics', topics]];
 if (process.argv.includes('--check')) {
-  for (const [service, document] of documents) {
-    const file = join(folder, `${service}.json`);
-    if (!existsSync(file) || readFileSync(file, 'utf8') !== written(document))
-      faults.push(`docs/api/${service}.json is not what the service says: run npm run docs:api and commit it`);
+  for (const [name, text] of texts) {
+    const file = join(folder, `${name}.json`);
+    if (!existsSync(file) || readFileSync(file, 'utf8') !== text)
+      faults.push(`docs/api/${name}.json is not what the code says: run npm run docs:api and commit it`);
   }
 } else if (faults.length === 0) {
   mkdirSync(folder, { recursive: true });
-  for (const [service, document] of documents) writeFileSync(join(folder, `${service}.json`), written(document));
+  for (const [name, text] of texts) writeFileSync(join(folder, `${name}.json`), text);
 }
 for (const fault of faults) console.error(fault);
-if (faults.length === 0) console.log(`docs/api: ${SERVICES.length} services`);
+if (faults.length === 0) console.log(`docs/api: ${SERVICES.length} services, and the topics`);
 process.exitCode = faults.length === 0 ? 0 : 1;
