@@ -10,7 +10,10 @@ const REFUSED = { class: 'connect', code: 'ECONNREFUSED' } as const;
 let world: CallingWorld;
 
 function play(perSecond: number, isFailing: boolean, seconds: number): void {
-  world.behaviours['shop'] = { perSecond, calls: () => [{ to: DB, ms: 2, ...(isFailing && { failure: REFUSED }) }] };
+  world.behaviours['shop'] = {
+    perSecond,
+    calls: () => [{ to: DB, ms: 2, ...(isFailing && world.random() < 0.95 && { failure: REFUSED }) }],
+  };
   world.run(seconds);
 }
 
