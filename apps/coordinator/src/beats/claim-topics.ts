@@ -9,12 +9,9 @@ export interface ClaimParts {
   readonly lanes: Pick<Lanes, 'announceKafka'>;
 }
 
-export function claimTopics(ownId: string, { kafka, group, lanes }: ClaimParts): void {
+export function claimTopics({ kafka, group, lanes }: ClaimParts): void {
   kafka.start(
-    () => {
-      const { clusterId, peers } = group.status();
-      return { clusterId, others: peers.map(({ nodeId }) => nodeId).filter((nodeId) => nodeId !== ownId) };
-    },
+    () => group.status().clusterId,
     () => {
       const { state, prefix } = kafka.use();
       lanes.announceKafka(state === 'open' ? prefix : null);

@@ -1,7 +1,7 @@
 /** Opens and closes the ways on which members reach this coordinator. */
 import { Lanes } from '@muster/lane-server';
 import { RaftGroup } from '@muster/raft-node';
-import { SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import { SERVICE_CONFIG } from '@muster/service-host';
 import { Inject, Injectable } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
 import type { CoordinatorConfig } from '../config.js';
@@ -19,13 +19,12 @@ export class Reception {
     private readonly group: RaftGroup,
     @Inject(BUS_CONNECTION) private readonly connection: BusConnection,
     @Inject(SERVICE_CONFIG) private readonly config: CoordinatorConfig,
-    @Inject(SERVICE_HOST) private readonly host: Pick<ServiceHost, 'nodeId'>,
   ) {}
 
   open(): void {
     const { cluster, group, lanes } = this;
     if (this.config.coordinator.beatFormat === 'compact') askForCompactBeats(cluster, lanes);
-    claimTopics(this.host.nodeId, { kafka: this.connection.ownership, group, lanes });
+    claimTopics({ kafka: this.connection.ownership, group, lanes });
     lanes.open();
   }
 

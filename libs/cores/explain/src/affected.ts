@@ -28,7 +28,7 @@ export function affectedSentence({ affected = [] }: Pick<Problem, 'affected'>): 
   return plain(`Affected: ${[...formatted, ...(rest.length === 0 ? [] : [`also ${namesOf(rest)}`])].join('; ')}.`);
 }
 
-/** Empty for a problem that a release up to 1.2 has found. */
+/** Empty for a problem that states no impact. */
 export const impactSentence = ({ impact }: Pick<Problem, 'impact'>): string =>
   impact ? `Impact: ${plain(impact)}` : '';
 

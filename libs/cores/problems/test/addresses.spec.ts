@@ -311,7 +311,7 @@ describe('the step at which calls fail', () => {
 
   test.each([
     ['lookup', 'timeout', BOTH, ['DNS is not responding']],
-    [undefined, 'EAI_AGAIN', BOTH, ['DNS lookups are failing']],
+    ['lookup', 'EAI_AGAIN', BOTH, ['DNS lookups are failing']],
     ['lookup', 'EAI_AGAIN', ['search'], ['DNS lookups are failing']],
     ['lookup', 'timeout', PAY, ['HTTP server at pay.example:443 cannot be resolved: DNS is timing out']],
     ['lookup', 'ENOTFOUND', BOTH, BOTH.map((host) => `HTTP server at ${host}:443 is not found in DNS`)],

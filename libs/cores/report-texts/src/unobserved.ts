@@ -110,7 +110,7 @@ export function describeServiceGaps(
     ...describeIfAny(
       membersWithoutTimes.map(({ nodeId }) => nodeId),
       (names) =>
-        `No times have come from ${names}. That takes some work, and ${areAllNode ? 'the agent of 1.2 or later inside the process' : 'a sender that observes it'}.`,
+        `No times have come from ${names}. That takes some work, and ${areAllNode ? 'the agent inside the process' : 'a sender that observes it'}.`,
     ),
     ...describeIfAny(
       untracedRoutes,

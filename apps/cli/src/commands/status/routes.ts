@@ -29,8 +29,8 @@ interface Member {
   readonly inflight: number;
   readonly latencyMs: number;
   readonly answered: number;
-  /** Answers with 5xx. Absent from older gateways. */
-  readonly errors?: number;
+  /** Answers with 5xx. */
+  readonly errors: number;
   readonly trouble?: string | null;
   readonly isThrottling?: boolean;
   readonly unreachable: number;
@@ -82,7 +82,7 @@ export async function runRoutes(context: CliContext, options: ClusterOptions): P
         { title: 'LAST FAULT' },
       ],
       members.map((member) => {
-        const failed = member.unreachable + member.broken + member.silent + (member.errors ?? 0);
+        const failed = member.unreachable + member.broken + member.silent + member.errors;
         const trouble = member.trouble ?? (member.isThrottling === true ? 'answers 429' : null);
         const use = trouble ? `${member.tier} (${trouble})` : member.tier;
         const { lastFault } = member;

@@ -38,7 +38,6 @@ const HIDDEN_FOR_MS = 300_000;
 type GroupBroker = Awaited<ReturnType<Cluster['findGroupCoordinator']>>;
 
 export class KafkaMarks {
-  readonly #prefix: string;
   readonly #groupId: string;
   readonly #topic: string;
   #session: { readonly client: FencedClient; readonly cluster: Cluster } | null = null;
@@ -49,9 +48,9 @@ export class KafkaMarks {
     private readonly link: KafkaLink,
     writer: keyof typeof PLACES,
   ) {
-    this.#prefix = link.settings.kafka.prefix ?? '';
-    this.#groupId = this.#prefix + PLACES[writer].group;
-    this.#topic = this.#prefix + PLACES[writer].topic;
+    const prefix = link.settings.kafka.prefix ?? '';
+    this.#groupId = prefix + PLACES[writer].group;
+    this.#topic = prefix + PLACES[writer].topic;
   }
 
   async read(): Promise<FoundMark> {
@@ -69,19 +68,6 @@ export class KafkaMarks {
     const topics = [{ topic: this.#topic, partitions }];
     const request = { groupId: this.#groupId, groupGenerationId: NO_GENERATION, memberId: '', topics };
     return (await this.#ask((broker) => broker.offsetCommit(request))) !== 'hidden';
-  }
-
-  /** The node ids of the coordinators that read the heartbeats now, as far as this process may see them. */
-  listReaders(): Promise<string[]> {
-    const groupPrefix = this.#prefix + GROUP_PREFIX;
-    return this.link.withAdmin('looking for coordinators', async (admin) => {
-      const listed = (await admin.listGroups()).groups.map(({ groupId }) => groupId);
-      const candidates = listed.filter((groupId) => groupId.startsWith(groupPrefix) && groupId !== this.#groupId);
-      if (candidates.length === 0) return [];
-      return (await admin.describeGroups(candidates)).groups
-        .filter(({ members }) => members.some(({ memberMetadata }) => memberMetadata.includes(this.#topic)))
-        .map(({ groupId }) => groupId.slice(groupPrefix.length));
-    });
   }
 
   close(): void {

@@ -13,7 +13,7 @@ import { OwnerMarks } from './owner-marks.js';
 import { OwnerMemory } from './owner-memory.js';
 import { judgeMember, ownerToMark, UNDECIDED } from './owner-rules.js';
 import { ProducerClaim } from './producer-claim.js';
-import { type CoordinatorGroup, TopicClaim } from './topic-claim.js';
+import { TopicClaim } from './topic-claim.js';
 
 export interface ClusterBusParts extends ServiceBusParts {
   readonly config: ServiceBusParts['config'] & {
@@ -32,7 +32,7 @@ export interface ClusterBusParts extends ServiceBusParts {
 /** How a coordinator's claim on the topics stands. */
 export interface KafkaOwnership {
   /** Begins to claim the topics for this group. `onChange` is called whenever `use` would answer otherwise. */
-  start(group: () => CoordinatorGroup, onChange: () => void): void;
+  start(clusterId: () => string | null, onChange: () => void): void;
   use(): KafkaUse;
 }
 
@@ -77,15 +77,14 @@ export function coordinatorBus(parts: ClusterBusParts): { bus: MessageBus; owner
   const memory = new OwnerMemory(node.dataDir, [cluster.name], logger);
   let claim: TopicClaim | undefined;
   const ownership: KafkaOwnership = {
-    start(group, onChange) {
+    start(clusterId, onChange) {
       const started = new TopicClaim({
         marks: {
           read: () => marks.read(),
           write: (mark) => marks.ofCoordinators.write(mark),
-          listReaders: () => marks.ofCoordinators.listReaders(),
         },
         memory,
-        group,
+        clusterId,
         cluster: cluster.name,
         configuredOwner: kafka.owner,
         logger,

@@ -30,9 +30,9 @@ test.each<[string, Partial<MemberFacts>, Verdict['state']]>([
   ],
   ['its coordinators are still starting', { answer: use('undecided') }, 'undecided'],
   ['nobody has marked the topics, and no coordinator answers', { found: 'none' }, 'open'],
-  ['its coordinators are of an earlier release', { found: 'none', answer: 'unaware' }, 'open'],
+  ['its coordinators use no Kafka', { found: 'none', answer: 'unaware' }, 'open'],
   ['its coordinators are about to mark the topics', { found: 'none', answer: use('undecided') }, 'undecided'],
-  ['its coordinators found others that leave no mark', { found: 'none', answer: use('refused') }, 'refused'],
+  ['its coordinators were refused before Kafka lost the mark', { found: 'none', answer: use('refused') }, 'refused'],
   [
     'it may not read the mark, and its coordinators own the topics',
     { found: 'hidden', answer: use('open', 'x') },

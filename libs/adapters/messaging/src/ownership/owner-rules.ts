@@ -26,16 +26,13 @@ export interface MemberFacts {
   readonly prefix: string;
   /** `kafka.owner`, and the owner under which this process last used the topics. */
   readonly knownOwners: readonly string[];
-  /** What its coordinators say. `unaware`: they use no Kafka, or are of a release that leaves no mark. */
+  /** What its coordinators say. `unaware`: they use no Kafka, or it has only gateways of release 2.0, which name no owner. */
   readonly answer: KafkaUse | 'unaware' | 'unanswered';
 }
 
 const OWN_PREFIX = 'give all services of this cluster a kafka.prefix of their own';
 
 export const UNDECIDED: Verdict = { state: 'undecided', reason: 'checking which cluster owns the topics on Kafka' };
-export const USED_WITHOUT_MARK: Verdict = refused(
-  `coordinators of another cluster read these Kafka topics, so this cluster does not use them: ${OWN_PREFIX}`,
-);
 
 /** The mark that this coordinator wants on Kafka, or the refusal if the topics are another cluster's. */
 export function chooseMark(facts: CoordinatorFacts): Mark | Verdict {

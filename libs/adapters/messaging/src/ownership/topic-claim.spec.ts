@@ -7,10 +7,8 @@ const logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {
 
 class FakeMarks {
   found: FoundMark = 'none';
-  readers: string[] = [];
   keepsMarks = true;
   read = async (): Promise<FoundMark> => this.found;
-  listReaders = async (): Promise<string[]> => this.readers;
   write = async (mark: Mark): Promise<boolean> => {
     if (this.keepsMarks) this.found = mark;
     return true;
@@ -26,7 +24,7 @@ function coordinator(
   const claim = new TopicClaim({
     marks,
     memory: { owner: known.remembered, remember: () => {} },
-    group: () => ({ clusterId, others: ['peer'] }),
+    clusterId: () => clusterId,
     cluster: 'muster',
     configuredOwner: known.configured,
     logger,
@@ -75,14 +73,6 @@ test('a mark that Kafka loses is written again by its owner, and not by a cluste
   marks.found = 'none';
   expect([(await second()).state, (await first(1)).state]).toEqual(['refused', 'open']);
   expect(marks.found).toMatchObject({ owner: 'first' });
-});
-
-test.each([
-  { readers: ['peer'], state: 'open' },
-  { readers: ['peer', 'stranger'], state: 'refused' },
-])('unmarked topics that $readers read are $state', async ({ readers, state }) => {
-  marks.readers = readers;
-  expect((await coordinator(marks, 'first')()).state).toBe(state);
 });
 
 test('a Kafka that hides marks, or keeps none, is still used', async () => {

@@ -4,24 +4,18 @@ import { RIGHTS_HINT } from '../kafka/kafka-errors.js';
 import { OPEN, type Verdict } from '../shared/gate.js';
 import type { KafkaMarks, Mark } from '../kafka/kafka-marks.js';
 import type { OwnerMemory } from './owner-memory.js';
-import { chooseMark, UNDECIDED, USED_WITHOUT_MARK } from './owner-rules.js';
+import { chooseMark, UNDECIDED } from './owner-rules.js';
 
 /** Far less than the time after which Kafka forgets committed offsets. */
 export const RENEW_EVERY_MS = 600_000;
 /** A service that speaks Kafka's protocol may accept a mark and not keep it. */
 const CLAIMS_MAX = 10;
 
-export interface CoordinatorGroup {
-  /** Null until the group is founded or joined. */
-  readonly clusterId: string | null;
-  /** The node ids of the other coordinators. */
-  readonly others: readonly string[];
-}
-
 export interface TopicClaimParts {
-  readonly marks: Pick<KafkaMarks, 'read' | 'write' | 'listReaders'>;
+  readonly marks: Pick<KafkaMarks, 'read' | 'write'>;
   readonly memory: Pick<OwnerMemory, 'owner' | 'remember'>;
-  readonly group: () => CoordinatorGroup;
+  /** The id of the group of coordinators. Null until the group is founded or joined. */
+  readonly clusterId: () => string | null;
   readonly cluster: string;
   readonly configuredOwner: string | undefined;
   readonly logger: Logger;
@@ -37,8 +31,8 @@ export class TopicClaim {
   constructor(private readonly parts: TopicClaimParts) {}
 
   async judge(current: Verdict): Promise<Verdict | null> {
-    const { marks, memory, group, cluster, configuredOwner } = this.parts;
-    const { clusterId, others } = group();
+    const { marks, memory, cluster, configuredOwner } = this.parts;
+    const clusterId = this.parts.clusterId();
     if (clusterId === null) return null;
     const found = await marks.read();
     if (found === 'hidden') return this.#goUnmarked(current);
@@ -48,7 +42,7 @@ export class TopicClaim {
       this.#hasSeenOtherMark = true;
       return wanted;
     }
-    if (found === 'none') return this.#claim(wanted, others, current);
+    if (found === 'none') return this.#claim(wanted, current);
     const isCurrent = found.owner === wanted.owner && found.clusterId === clusterId && found.cluster === cluster;
     if (!isCurrent || performance.now() - this.#writtenAtMs > RENEW_EVERY_MS) await this.#write(wanted);
     this.owner = wanted.owner;
@@ -57,12 +51,9 @@ export class TopicClaim {
   }
 
   /** Kafka has no conditional write, so a first claim counts only when the next reading still shows it. */
-  async #claim(mark: Mark, others: readonly string[], current: Verdict): Promise<Verdict | null> {
+  async #claim(mark: Mark, current: Verdict): Promise<Verdict | null> {
     // A mark vanishes with Kafka's data. Its owner writes it again, and must not have to race for it.
     if (this.#hasSeenOtherMark && current.state === 'refused') return null;
-    // Coordinators of releases before 2.0 leave no mark.
-    if (current.state !== 'open' && (await this.parts.marks.listReaders()).some((nodeId) => !others.includes(nodeId)))
-      return USED_WITHOUT_MARK;
     if (!(await this.#write(mark)) || ++this.#claims > CLAIMS_MAX) return this.#goUnmarked(current);
     return current.state === 'open' ? OPEN : UNDECIDED;
   }

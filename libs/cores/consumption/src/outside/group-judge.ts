@@ -61,14 +61,11 @@ export class GroupJudge {
     const isExcused = phase !== 'settled' || nowMs < this.graceUntilMs;
     if (isExcused) for (const track of this.tracks) if (!track.isStuck) track.restart();
     this.follow(partitions);
-    const knownBefore = this.known;
     this.known = new Map();
     for (const [memberId, tracks] of Map.groupBy(this.tracks, ({ reading }) => reading.owner?.memberId)) {
       if (memberId === undefined) continue;
-      // Older agents send no member id for a consumer that is stuck.
-      const nodeId = knownBefore.get(memberId)?.nodeId;
       const member = recognise(this.group, tracks[0]!.reading.owner!);
-      this.known.set(memberId, member ?? (nodeId === undefined ? null : { nodeId, says: null }));
+      this.known.set(memberId, member);
       if (!isExcused) this.judgeOwner(tracks, member?.says ?? null);
     }
   }

@@ -28,7 +28,7 @@ export interface Job {
   readonly holder: string | null;
   /** True if at least one serving member could run the job. */
   readonly hasFitCandidate: boolean;
-  /** True if the holder will not give way. Recordings up to release 1.5 lack the field. */
+  /** True if the holder will not give way. Absent: false. */
   readonly isHolderStaying?: boolean;
 }
 
@@ -41,7 +41,7 @@ export type Script = Omit<Job, 'holder' | 'hasFitCandidate' | 'isHolderStaying'>
 /** Describes the start of the only coordinator of a cluster that has run before. */
 export interface Restart {
   readonly atUnixMs: number;
-  /** For how long no coordinator was running. The field is null if that was not recorded, as by releases up to 1.4. */
+  /** For how long no coordinator was running. The field is null if that was not recorded. */
   readonly unwatchedMs: number | null;
   /** True if the coordinator, and the processes that run together with it, were stopped and did not crash. */
   readonly wasOrderly: boolean;

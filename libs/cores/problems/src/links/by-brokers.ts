@@ -22,7 +22,7 @@ function isKafka(server: ServerCause): boolean {
 
 /**
  * Links the failing work of Muster's own producers and consumers to an outage of its bus. They report no failing call
- * to an embedded bus, and up to release 1.4 none to Kafka either.
+ * to an embedded bus.
  */
 export function explainByOwnBus(graph: Graph): void {
   const outage = graph.symptoms.find(({ kind }) => kind === 'bus');

@@ -30,7 +30,7 @@ export interface Tick extends ReviewContext {
 
 /** Every input is plain data, so that it can be recorded and replayed. */
 export type Input =
-  /** Recordings up to release 1.4 lack the wall time, which only jobs need. */
+  /** Only jobs need the wall time. */
   | { readonly kind: 'beat'; readonly nowMs: number; readonly nowUnixMs?: number; readonly beat: Beat }
   | { readonly kind: 'exit'; readonly nowMs: number; readonly nowUnixMs?: number; readonly exit: ExitReport }
   | { readonly kind: 'run'; readonly nowMs: number; readonly nowUnixMs: number; readonly run: RunReport }

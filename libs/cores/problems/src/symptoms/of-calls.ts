@@ -29,8 +29,8 @@ import { findMissingReplies } from './of-replies.js';
 import type { CallsSymptom, ClientSymptom, DependencySymptom, Symptom } from './symptom.js';
 
 /**
- * At most this many dependencies can open a problem at once. Agents up to version 1.1 report external hosts as ordinary
- * dependencies, and those many hosts must not crowd out other problems.
+ * At most this many dependencies can open a problem at once, so that a service which calls very many servers does not
+ * crowd out other problems.
  */
 const DEPENDENCIES_MAX = 20;
 const UNCONNECTED_CODE = /^E(?:CONNREFUSED|NOTFOUND|AI_AGAIN|(?:HOST|NET)UNREACH)$|CERT/;

@@ -156,7 +156,7 @@ function formatDelay({ symptoms, link: { breakdown, to } }: Victim, facts: Facts
 }
 
 /**
- * Names the routes that wait for these calls. Older agents do not say what a route waits for, so their routes are named
+ * Names the routes that wait for these calls. A route for which the member cannot tell what it waits for is named
  * only if the service waits for a single target.
  */
 function formatWaitingRoutes(symptoms: readonly CallsSymptom[], facts: Facts): string {

@@ -152,16 +152,16 @@ export interface IncidentVerdict extends Verdict {
 /** A finding is a problem as one evaluation sees it: a verdict together with its sentences. */
 export type Finding = Omit<Problem, 'closedAtUnixMs' | 'partOf' | 'earlier' | 'returns'> & TrackingFields;
 
-/** Holds the parts of a verdict that are stored with a problem, but never shown or sent. Release 1.3 stores none. */
+/** Holds the parts of a verdict that are stored with a problem, but never shown or sent. */
 export interface TrackingFields {
   /** Holds the keys of the affected services whose members have crashed because of the cause. */
   readonly crashedKeys?: readonly string[];
   readonly otherFaults?: readonly Fault[];
   readonly culprit?: Culprit;
   readonly isReleaseWorse?: true;
-  /** Holds the largest share of one series' good work that is lost. Release 1.4 does not store it. */
+  /** Holds the largest share of one series' good work that is lost. */
   readonly lostShare?: number;
-  /** Holds one id for each pair of a series and its error. Release 1.4 does not store them. */
+  /** Holds one id for each pair of a series and its error. */
   readonly failureIds?: readonly string[];
   /** True if work succeeds again, and nothing has failed for a moment. */
   readonly isPaused?: true;

@@ -44,8 +44,7 @@ export function findCommonestFailure(calls: readonly Pick<Calls, 'failures'>[]):
  * calls get as far as waiting for the answer.
  */
 export function findFailingStep(calls: readonly Calls[]): string {
-  // Agents up to release 1.2 report no step, so a failed DNS lookup is recognized by its error code.
-  const steps = calls.map(({ step, failures }) => step ?? (failures?.code === 'EAI_AGAIN' ? 'lookup' : ''));
+  const steps = calls.map(({ step = '' }) => step);
   return findLargestGroup(steps, (step) => step)[0] ?? '';
 }
 
