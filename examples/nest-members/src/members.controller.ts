@@ -10,7 +10,7 @@ const prefix = process.env.MUSTER_KAFKA_PREFIX ?? '';
 export class MembersController {
   constructor(private readonly roster: Roster) {}
 
-  @EventPattern(prefix + MEMBERSHIP_TOPIC.name)
+  @EventPattern<string>(prefix + MEMBERSHIP_TOPIC.name)
   changed(@Ctx() context: KafkaContext): void {
     // Not `@Payload()`: for a record without a value, Nest passes the whole Kafka record there.
     const decoded = decodeMembershipMessage(context.getMessage());
