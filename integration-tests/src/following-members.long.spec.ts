@@ -97,7 +97,11 @@ test(
     await doomed.stop('SIGKILL');
     await untilListed(reader, (list) => list.includes('shop-1 DOWN (crashed)'));
 
-    const forgotten = await fetch(`${await leaderUrl()}/cluster/members/shop-1/forget`, { method: 'POST' });
+    const forgotten = await fetch(`${await leaderUrl()}/cluster/members/shop-1/forget`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: '{}',
+    });
     expect(forgotten.status).toBe(200);
     await untilListed(reader, (list) => !list.some((line) => line.startsWith('shop-1 ')));
 
