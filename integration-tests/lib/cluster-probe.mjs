@@ -10,13 +10,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { ask, hangUp, readStatus } from './http.mjs';
 
-// A checkout that only runs docker compose has no build, and then shows the reasons as they are stored.
-const { rewordStored } = await import(new URL('../../libs/cores/explain/dist/index.js', import.meta.url).href).catch(
-  () => ({
-    rewordStored: (text) => text,
-  }),
-);
-
 const LOOK_EVERY_MS = 100;
 /**
  * Added to the moment that the cluster names for a member: its next beats have to arrive, on a machine that is busy.
@@ -56,9 +49,7 @@ async function follow() {
         totalNodes,
         changedAtUnixMs: member?.changedAtUnixMs ?? null,
       });
-      process.stderr.write(
-        `    ${(atMs / 1000).toFixed(2).padStart(7)} s  ${now.padEnd(9)} ${rewordStored(member?.reason ?? '')}\n`,
-      );
+      process.stderr.write(`    ${(atMs / 1000).toFixed(2).padStart(7)} s  ${now.padEnd(9)} ${member?.reason ?? ''}\n`);
       last = now;
     }
     const isReached = until.includes(last);
@@ -107,7 +98,7 @@ async function healthy() {
 }
 
 const inWords = ({ nodeId, status, reason }) =>
-  `${nodeId} is ${status} (${rewordStored(reason)})${status === 'DOWN' ? `; if it will not come back: muster forget ${nodeId}` : ''}`;
+  `${nodeId} is ${status} (${reason})${status === 'DOWN' ? `; if it will not come back: muster forget ${nodeId}` : ''}`;
 
 /** Asks until when the cluster itself holds a member back, and keeps its first word about each kind of it. */
 async function noteTrial(nodeId, trials) {
@@ -148,8 +139,7 @@ async function steady() {
     for (const id of names) {
       const member = status.membership[id];
       if (member === undefined) problems.push(`${id} disappeared`);
-      else if (member.status !== 'HEALTHY')
-        problems.push(`${id} became ${member.status}: ${rewordStored(member.reason)}`);
+      else if (member.status !== 'HEALTHY') problems.push(`${id} became ${member.status}: ${member.reason}`);
       else beats.get(id).add(member.lastHeartbeatTime);
     }
     await pause(1000);

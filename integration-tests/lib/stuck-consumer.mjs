@@ -62,7 +62,7 @@ async function drill() {
 
   console.log('title Its handler hangs; its heartbeats go on');
   gate = Promise.withResolvers();
-  await until(`${nodeId} is DEGRADED as stuck`, async () => (await member()).reason?.includes('is stuck'));
+  await until(`${nodeId} is DEGRADED as stuck`, async () => (await member()).reasonFacts?.fault?.kind === 'stuck');
   const tookMs = performance.now() - hungAtMs;
   const why = await read(`members/${nodeId}/why?consistency=leader`);
   console.log(`kept after ${seconds(noticedAtMs - hungAtMs)} its agent noticed`);

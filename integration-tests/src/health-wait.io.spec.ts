@@ -4,6 +4,7 @@
  */
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { reasonFields } from '@muster/explain';
 import { launch } from '@muster/testing';
 import { repositoryFile } from './repository.js';
 
@@ -30,13 +31,17 @@ async function gateway(respond: () => Reply): Promise<string> {
       admission: trialMs === null ? null : { beats: 3, notBeforeUnixMs: startUnixMs + trialMs },
     };
     const isWhy = request.url?.endsWith('/why') === true;
-    response
-      .setHeader('content-type', 'application/json')
-      .end(
-        JSON.stringify(
-          isWhy ? why : { membership: { a: { nodeId: 'a', status, reason: 'back after DOWN', changedAtUnixMs } } },
-        ),
-      );
+    response.setHeader('content-type', 'application/json').end(
+      JSON.stringify(
+        isWhy
+          ? why
+          : {
+              membership: {
+                a: { nodeId: 'a', status, ...reasonFields({ kind: 'returned', after: 'DOWN' }), changedAtUnixMs },
+              },
+            },
+      ),
+    );
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

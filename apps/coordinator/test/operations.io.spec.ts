@@ -25,7 +25,11 @@ async function withMember() {
   const app = await start();
   const node = beating({ nodeId: 'n1' }, overBus(app.bus));
   await app.until('n1', 'HEALTHY');
-  const order = async (what: string, body: unknown = { reason: 'new kernel', by: 'ada' }, nodeId = 'n1') => {
+  const order = async (
+    what: string,
+    body: unknown = { reason: { kind: 'text', text: 'new kernel' } as const, by: 'ada' },
+    nodeId = 'n1',
+  ) => {
     const { code, body: answer } = await app.postTo(`/cluster/members/${nodeId}/${what}`, body);
     return { code, answer };
   };
@@ -69,12 +73,15 @@ test('an evicted process stays out however it beats; a new boot of the node join
   const { bus, done, until, why, status, node } = await withMember();
   expect((await done('evict')).member).toMatchObject({
     status: 'DOWN',
-    reason: 'evicted by ada: new kernel',
+    reasonFacts: { kind: 'operator', action: 'evict', by: 'ada', comment: 'new kernel' },
     healthScore: 0,
   });
   for (let beats = 0; beats < 5; beats++) await node.once();
   expect((await status()).membership['n1']?.status).toBe('DOWN');
-  expect(await why()).toMatchObject({ status: 'DOWN', reason: 'evicted by ada: new kernel' });
+  expect(await why()).toMatchObject({
+    status: 'DOWN',
+    reasonFacts: { kind: 'operator', action: 'evict', by: 'ada', comment: 'new kernel' },
+  });
   await node.stop();
   beating({ nodeId: 'n1', incarnation: 8 }, overBus(bus));
   await until('n1', 'HEALTHY');
@@ -233,7 +240,7 @@ test('a boot that takes the place of the evicted one just then is not evicted', 
         nodeId: 'n1',
         incarnation: 8,
         seq: 1,
-        reason: 'new boot',
+        reason: { kind: 'text', text: 'new boot' },
         profile: { service: what, zone, tags, resources, httpUrl, probeUrl },
       });
     }
@@ -268,7 +275,13 @@ test('orders are in the events and on the watch stream, with who gave them and w
       data: { from: 'HEALTHY', to: 'HEALTHY', update: 'drained by ada: new kernel', member: { marks: ['draining'] } },
     },
     { type: 'io.muster.member.updated.v1', data: { update: 'uncordoned by ada: new kernel', member: { marks: [] } } },
-    { type: 'io.muster.member.down.v1', data: { from: 'HEALTHY', member: { reason: 'evicted by ada: new kernel' } } },
+    {
+      type: 'io.muster.member.down.v1',
+      data: {
+        from: 'HEALTHY',
+        member: { reasonFacts: { kind: 'operator', action: 'evict', by: 'ada', comment: 'new kernel' } },
+      },
+    },
   ]);
   const reported = (): WatchMessage[] =>
     watch
@@ -355,7 +368,13 @@ test('several members that were agreed on together come with one index, and a pa
     probeUrl: null,
   };
   const { term } = cluster.leaderState();
-  const about = { term, atUnixMs: timers.nowUnixMs(), incarnation: 1, seq: 1, reason: 'test' };
+  const about = {
+    term,
+    atUnixMs: timers.nowUnixMs(),
+    incarnation: 1,
+    seq: 1,
+    reason: { kind: 'text', text: 'test' } as const,
+  };
   const proposed = await cluster.propose({
     kind: 'many',
     term,
@@ -415,16 +434,24 @@ test('why names who set each mark and why, and when a joining member is believed
   expect(await why()).toMatchObject({
     admission: null,
     marked: [
-      { mark: 'cordoned', reason: 'cordoned by ada: old disk' },
-      { mark: 'draining', reason: 'drained by bob: release 7' },
+      { mark: 'cordoned', reasonFacts: { kind: 'operator', action: 'cordon', by: 'ada', comment: 'old disk' } },
+      { mark: 'draining', reasonFacts: { kind: 'operator', action: 'drain', by: 'bob', comment: 'release 7' } },
     ],
   });
   await done('uncordon');
   await order('drain', {});
   await order('cordon', { by: 'eve' });
   expect((await why()).marked).toEqual([
-    { mark: 'cordoned', reason: 'cordoned by eve', atUnixMs: expect.any(Number) },
-    { mark: 'draining', reason: 'drained by an operator', atUnixMs: expect.any(Number) },
+    {
+      mark: 'cordoned',
+      reasonFacts: { kind: 'operator', action: 'cordon', by: 'eve', comment: '' },
+      atUnixMs: expect.any(Number),
+    },
+    {
+      mark: 'draining',
+      reasonFacts: { kind: 'operator', action: 'drain', by: '', comment: '' },
+      atUnixMs: expect.any(Number),
+    },
   ]);
   await node.stop();
   await until('n1', 'DOWN');

@@ -57,7 +57,7 @@ const join: MemberCommand = {
   kind: 'join',
   term: 1,
   atUnixMs: 1,
-  reason: 'new',
+  reason: { kind: 'text', text: 'new' },
   nodeId: 'n1',
   incarnation: 1,
   seq: 1,

@@ -1,4 +1,5 @@
 /** Keys, fields and addresses of the page: a real gateway, a real browser, made-up members. */
+import { reasonFields } from '@muster/explain';
 import { eventually } from '@muster/testing';
 import { open } from '../testing/browser.ts';
 import { CRASHED } from '../testing/fleet.ts';
@@ -14,7 +15,12 @@ describeInBrowser('details', { count: 21, scene: 'oncall', hasQuietLogs: true },
   test('a filter of events that matches nothing shows the first event that it matches', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/events?status=down`);
     await page.getByRole('heading', { name: 'No events match.' }).waitFor();
-    standIn.change('search-1', { status: 'DOWN', healthScore: 0, reason: CRASHED, changedAtUnixMs: Date.now() });
+    standIn.change('search-1', {
+      status: 'DOWN',
+      healthScore: 0,
+      ...reasonFields(CRASHED),
+      changedAtUnixMs: Date.now(),
+    });
     await page.getByRole('link', { name: 'search-1', exact: true }).waitFor();
   });
 

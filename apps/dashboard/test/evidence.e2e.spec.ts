@@ -1,4 +1,5 @@
 /** The pages that explain, as people see them: a real gateway, a real browser, made-up members. */
+import { reasonFields } from '@muster/explain';
 import { until } from '@muster/testing';
 import type { Page } from 'playwright-core';
 import { open, seriousFindings } from '../testing/browser.ts';
@@ -75,8 +76,16 @@ describeInBrowser('the pages that explain', { count: 120, scene: 'failures' }, (
     const rows = page.getByRole('main').getByRole('listitem');
     await rows.first().waitFor();
     const count = await rows.count();
-    standIn.change('search-3', { status: 'DOWN', reason: 'no heartbeat for 15.0 s', changedAtUnixMs: Date.now() });
-    standIn.change('billing-7', { status: 'DOWN', reason: 'no heartbeat for 15.0 s', changedAtUnixMs: Date.now() });
+    standIn.change('search-3', {
+      status: 'DOWN',
+      ...reasonFields({ kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 15000 }),
+      changedAtUnixMs: Date.now(),
+    });
+    standIn.change('billing-7', {
+      status: 'DOWN',
+      ...reasonFields({ kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 15000 }),
+      changedAtUnixMs: Date.now(),
+    });
     const button = page.getByRole('button', { name: '1 new event' });
     await button.waitFor();
     expect(await rows.count()).toBe(count);

@@ -1,4 +1,5 @@
 /** Logs and partitions as people see them: a real gateway, a real browser, made-up records. */
+import { reasonFields } from '@muster/explain';
 import { until } from '@muster/testing';
 import type { Page } from 'playwright-core';
 import { open, seriousFindings } from '../testing/browser.ts';
@@ -83,7 +84,11 @@ describeInBrowser('logs and groups', { count: 24, scene: 'well', hasQuietLogs: t
   });
 
   test('an event leads to the logs; a member without records says so, and offers those of its service', async () => {
-    standIn.change('ledger-1', { status: 'DOWN', reason: 'no heartbeat for 15.0 s', changedAtUnixMs: Date.now() });
+    standIn.change('ledger-1', {
+      status: 'DOWN',
+      ...reasonFields({ kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 15000 }),
+      changedAtUnixMs: Date.now(),
+    });
     const { page } = await open(browser, `${gateway.url}/ui/events?nodeId=ledger-1`);
     await page
       .getByRole('link', { name: /^Logs of ledger-1 around/ })

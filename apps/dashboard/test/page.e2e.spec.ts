@@ -1,5 +1,6 @@
 /** The page as people see it: a real gateway, a real browser, made-up members. */
 import { createServer, request } from 'node:http';
+import { faultFields, reasonFields } from '@muster/explain';
 import { freePort, until } from '@muster/testing';
 import { open, seriousFindings } from '../testing/browser.ts';
 import { CRASHED, fleetOf } from '../testing/fleet.ts';
@@ -13,7 +14,7 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
     expect(new URL(page.url()).pathname).toBe('/ui/');
     await page.getByText(/^2 members are down\. .* other problems? (is|are) open/).waitFor();
     const changedAtUnixMs = Date.now();
-    standIn.change('orders-4', { status: 'DOWN', healthScore: 0, reason: CRASHED, changedAtUnixMs });
+    standIn.change('orders-4', { status: 'DOWN', healthScore: 0, ...reasonFields(CRASHED), changedAtUnixMs });
     const row = page.getByRole('listitem').filter({ hasText: 'Its process has ended' }).filter({ hasText: 'orders-4' });
     await row.first().waitFor();
     await page.getByText('3 members are down.').waitFor();
@@ -59,11 +60,11 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
     try {
       const { page } = await open(browser, `${front.url}/ui/`);
       await page.getByRole('heading', { name: 'All 8 members are healthy.' }).waitFor();
-      const detail = 'it fails the check database: connection refused';
-      const failing = { cause: 'check', detail, isTotal: true, isOut: true, sinceUnixMs: Date.now() };
-      own.change('billing-1', { status: 'DEGRADED', reason: detail, failing });
+      const fault = { kind: 'check', name: 'database', detail: 'connection refused' } as const;
+      const failing = { cause: 'check', ...faultFields(fault), isTotal: true, isOut: true, sinceUnixMs: Date.now() };
+      own.change('billing-1', { status: 'DEGRADED', ...reasonFields({ kind: 'failing', fault }), failing });
       await page.getByText('Degraded: billing-1 fails the check database: connection refused').waitFor();
-      own.change('billing-2', { status: 'DEGRADED', reason: detail, failing });
+      own.change('billing-2', { status: 'DEGRADED', ...reasonFields({ kind: 'failing', fault }), failing });
       await page.getByRole('heading', { name: /billing/, level: 1 }).waitFor();
       await page.reload();
       await page.getByText('Down: both members fail the check database: connection refused').waitFor();
@@ -84,10 +85,10 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
     await page.getByRole('button', { name: /Muster’s own/ }).click();
     await until('row and tile are shown', async () => (await shown.count()) === 2);
     await page.getByRole('button', { name: /Muster’s own/ }).click();
-    standIn.change('consumer-2', { status: 'DOWN', reason: CRASHED });
+    standIn.change('consumer-2', { status: 'DOWN', ...reasonFields(CRASHED) });
     await page.getByRole('link', { name: /^consumer Degraded: consumer-2/ }).waitFor();
     await page.getByRole('button', { name: /Muster’s own gateway is healthy/ }).waitFor();
-    standIn.change('consumer-2', { status: 'HEALTHY', reason: 'stable for 30.0 s' });
+    standIn.change('consumer-2', { status: 'HEALTHY', ...reasonFields({ kind: 'stable', forMs: 30000 }) });
   });
 
   test('the topology leads to a service, its callers and its groups; the finder and the table lead there too', async () => {

@@ -4,6 +4,7 @@
  * @minutes 13
  */
 import { networkInterfaces } from 'node:os';
+import { reasonFields } from '@muster/explain';
 import { eventually, freePort, until } from '@muster/testing';
 import type { Browser, Page } from 'playwright-core';
 import { launch, open, seriousFindings } from '../testing/browser.ts';
@@ -79,7 +80,7 @@ test('markup in names stays text, and times are those of the reader', async () =
   expect(await page.locator('main img, main script').count()).toBe(0);
   expect(await page.getByRole('main').innerText()).not.toContain('\u202E');
   const at = '2026-03-01T20:00:00.000Z';
-  standIn.change('orders-2', { status: 'DOWN', reason: CRASHED, changedAtUnixMs: Date.parse(at) });
+  standIn.change('orders-2', { status: 'DOWN', ...reasonFields(CRASHED), changedAtUnixMs: Date.parse(at) });
   expect(await page.locator(`time[datetime="${at}"]`).first().getAttribute('title')).toMatch(/^2 Mar 2026.* 01:45:00/);
   // The health check gives its times without a zone.
   await page.getByRole('link', { name: 'Gateways', exact: true }).click();
@@ -172,7 +173,7 @@ test('eight tabs share one stream by an address that is not loopback, share a si
     )?.[1] ?? '';
   await eventually('one stream', watchers, (count) => count === '1');
   await tabs.shift()?.close();
-  standIn.change('orders-2', { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
+  standIn.change('orders-2', { status: 'DOWN', ...reasonFields(CRASHED), healthScore: 0, changedAtUnixMs: Date.now() });
   for (const tab of tabs) {
     await tab.bringToFront();
     await tab.locator('main header').getByText('1 member is down.').waitFor();
@@ -202,7 +203,12 @@ test('the row under the pointer and the scroll position stay through 100 changes
   await eventually('the page scrolled', seen, (text) => !text.startsWith('0 '));
   const before = await seen();
   for (let at = 1; at <= 100; at += 1)
-    standIn.change(`search-${at}`, { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
+    standIn.change(`search-${at}`, {
+      status: 'DOWN',
+      ...reasonFields(CRASHED),
+      healthScore: 0,
+      changedAtUnixMs: Date.now(),
+    });
   await page.getByRole('button', { name: 'Sort again' }).waitFor();
   await page
     .getByRole('button', { name: '10 down' })
@@ -223,7 +229,7 @@ test('a gateway that stands still is told with the age of what is shown, and all
     .filter({ hasText: /\d+ s old/ })
     .waitFor();
   expect(await seriousFindings(page)).toEqual([]);
-  standIn.change('orders-2', { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
+  standIn.change('orders-2', { status: 'DOWN', ...reasonFields(CRASHED), healthScore: 0, changedAtUnixMs: Date.now() });
   gateway.process.kill('SIGCONT');
   await page.locator('main header').getByText('1 member is down.').waitFor();
   await page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
@@ -238,7 +244,7 @@ test('after a stream broke in the middle of a message nothing is missed, with on
   expect(wire.count('snapshot')).toBe(1);
   wire.cutBefore('connection refused');
   for (const nodeId of ['orders-1', 'orders-2'])
-    standIn.change(nodeId, { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
+    standIn.change(nodeId, { status: 'DOWN', ...reasonFields(CRASHED), healthScore: 0, changedAtUnixMs: Date.now() });
   await heading(page, 'This page has lost its connection to the gateway.');
   wire.mend();
   await page.locator('main header').getByText('2 members are down.').waitFor();

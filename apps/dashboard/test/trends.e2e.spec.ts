@@ -1,4 +1,5 @@
 /** Trends on the page of a member: a real gateway, a real browser, made-up members. */
+import { reasonFields } from '@muster/explain';
 import { until } from '@muster/testing';
 import { open, seriousFindings } from '../testing/browser.ts';
 import { browser, describeInBrowser, gateway, standIn } from '../testing/in-browser.ts';
@@ -50,7 +51,7 @@ describeInBrowser('trends', { count: 120, scene: 'failures' }, () => {
   });
 
   test('a member that has left claims no recent sign of life', async () => {
-    standIn.change('catalog-3', { status: 'LEFT', reason: 'left' });
+    standIn.change('catalog-3', { status: 'LEFT', ...reasonFields({ kind: 'left' }) });
     const { page } = await open(browser, `${gateway.url}/ui/members/catalog-3`);
     await page.getByText('Marked left').waitFor();
     expect(await page.locator('main').textContent()).not.toMatch(/Last heartbeat|No heartbeat for|Silent for/);

@@ -1,5 +1,6 @@
 /** Fake members for the situations that the page has to show. Pure. */
-import type { Brake, ClusterStatus, MemberStatusView } from '@muster/contracts';
+import type { Brake, ClusterStatus, MemberStatusView, Reason } from '@muster/contracts';
+import { reasonFields } from '@muster/explain';
 
 export const SCENES = ['failures', 'well', 'brake', 'noquorum', 'lost', 'empty', 'odd', 'cause', 'oncall'] as const;
 export type Scene = (typeof SCENES)[number];
@@ -51,7 +52,7 @@ function memberOf(nodeId: string, service: string, zone: string, at: number, now
     nodeId,
     incarnation: (nowUnixMs - 50 * HOUR_MS - at * 1000) * INCARNATIONS_PER_MS,
     status: 'HEALTHY',
-    reason: 'stable for 30.0 s',
+    ...reasonFields({ kind: 'stable', forMs: 30000 }),
     service,
     zone,
     tags: { version: '1.4.2', ...(CALLS[service] === undefined ? {} : { calls: CALLS[service] }) },
@@ -95,8 +96,12 @@ function set({ members }: Parts, nodeId: string, { ageS = 0, ...facts }: Facts, 
   if (member !== undefined) members.set(nodeId, { ...member, changedAtUnixMs: nowUnixMs - ageS * 1000, ...facts });
 }
 
-export const CRASHED =
-  'process is gone: its lane was closed, connection refused, as coordinator-1 and coordinator-2 saw, last heard 0.4 s ago';
+export const CRASHED: Reason = {
+  kind: 'crashed',
+  seenBy: ['coordinator-1 and coordinator-2'],
+  hasHungUp: true,
+  silenceMs: 0,
+};
 const lowered = (values: Readonly<Record<string, number>>): MemberStatusView['healthTerms'] =>
   TERMS.map(([name, weight]) => ({ name, weight, value: values[name] ?? 1 }));
 
@@ -110,7 +115,7 @@ const SET_UP: Readonly<Record<Scene, (fleet: Parts, nowUnixMs: number) => Fleet 
   oncall: () => undefined,
   cause: (fleet, now) => {
     for (const nodeId of ['orders-1', 'orders-2'])
-      set(fleet, nodeId, { status: 'DOWN', healthScore: 0, reason: CRASHED, ageS: 92 }, now);
+      set(fleet, nodeId, { status: 'DOWN', healthScore: 0, ...reasonFields(CRASHED), ageS: 92 }, now);
     return undefined;
   },
   well: () => undefined,
@@ -118,14 +123,25 @@ const SET_UP: Readonly<Record<Scene, (fleet: Parts, nowUnixMs: number) => Fleet 
   noquorum: () => undefined,
   failures: (fleet, now) => {
     const isFew = fleet.members.size <= 16;
-    set(fleet, isFew ? 'billing-2' : 'billing-4', { status: 'DOWN', healthScore: 0, reason: CRASHED, ageS: 12 }, now);
+    set(
+      fleet,
+      isFew ? 'billing-2' : 'billing-4',
+      { status: 'DOWN', healthScore: 0, ...reasonFields(CRASHED), ageS: 12 },
+      now,
+    );
     set(
       fleet,
       'search-11',
       {
         status: 'DOWN',
         healthScore: 0,
-        reason: 'no beat for 15.0 s (phi 41.2), no answer to coordinator-1, coordinator-2 and orders-3',
+        ...reasonFields({
+          kind: 'silent',
+          seenBy: ['coordinator-1', 'coordinator-2 and orders-3'],
+          hasHungUp: false,
+          silenceMs: 15000,
+          phi: 41.2,
+        }),
         ageS: 94,
       },
       now,
@@ -136,8 +152,7 @@ const SET_UP: Readonly<Record<Scene, (fleet: Parts, nowUnixMs: number) => Fleet 
       {
         status: 'SUSPECT',
         healthScore: 41,
-        reason:
-          'process does not run: connection accepted and not answered, as coordinator-2 and gateway-1 saw, last heard 2.7 s ago',
+        ...reasonFields({ kind: 'stalled', seenBy: ['coordinator-2 and gateway-1'], silenceMs: 0 }),
         ageS: 5,
         healthTerms: lowered({ heartbeat: 0.07 }),
         healthGate: { factor: 0.535, by: 'heartbeat' },
@@ -154,7 +169,11 @@ const SET_UP: Readonly<Record<Scene, (fleet: Parts, nowUnixMs: number) => Fleet 
       {
         status: 'DEGRADED',
         healthScore: 69,
-        reason: 'health score 69: the check "database" fails: connection refused',
+        ...reasonFields({
+          kind: 'score',
+          score: 69,
+          symptom: { kind: 'check', name: 'database', detail: 'connection refused' },
+        }),
         healthTerms: lowered({ checks: 0.5 }),
         healthGate: { factor: 0.75, by: 'checks' },
         vitals: { ...vitals, checks },
@@ -168,7 +187,7 @@ const SET_UP: Readonly<Record<Scene, (fleet: Parts, nowUnixMs: number) => Fleet 
       {
         status: 'DEGRADED',
         healthScore: 64,
-        reason: 'health score 64: its CPU is 97% busy',
+        ...reasonFields({ kind: 'score', score: 64, symptom: { kind: 'cpu', reading: 0.97 } }),
         healthTerms: lowered({ cpu: 0, eventLoop: 0.1, memory: 0.5 }),
         vitals: { ...vitals, cpuHost: 0.97, eventLoopDelayMs: 455, memory: 0.9 },
         ageS: 1210,
@@ -179,7 +198,11 @@ const SET_UP: Readonly<Record<Scene, (fleet: Parts, nowUnixMs: number) => Fleet 
     set(
       fleet,
       isFew ? 'orders-3' : 'billing-1',
-      { ...arrival, reason: isFew ? 'back after DOWN' : 'restarted', ageS: 21 } as Facts,
+      {
+        ...arrival,
+        ...reasonFields(isFew ? { kind: 'returned', after: 'DOWN' } : { kind: 'restarted' }),
+        ageS: 21,
+      } as Facts,
       now,
     );
     set(fleet, 'mailer-3', { marks: ['draining'], ageS: 130 }, now);
@@ -191,7 +214,7 @@ const SET_UP: Readonly<Record<Scene, (fleet: Parts, nowUnixMs: number) => Fleet 
           {
             status: 'DEGRADED',
             healthScore: 62,
-            reason: 'health score 62: its event loop is late by 510 ms',
+            ...reasonFields({ kind: 'score', score: 62, symptom: { kind: 'eventLoop', reading: 510 } }),
             healthTerms: lowered({ eventLoop: 0, cpu: 0.1, memory: 0.4 }),
             vitals: { ...vitals, cpuHost: 0.93, memory: 0.92, eventLoopDelayMs: 500 + at },
             ageS: 200 + at,
@@ -204,17 +227,28 @@ const SET_UP: Readonly<Record<Scene, (fleet: Parts, nowUnixMs: number) => Fleet 
     const own = [...fleet.members.values()].filter(({ zone, service }) => zone === 'zone-b' && service !== 'gateway');
     const silent = own.map(({ nodeId }) => nodeId).toSorted();
     for (const nodeId of silent)
-      set(fleet, nodeId, { status: 'SUSPECT', healthScore: 30, reason: 'no beat for 2.5 s (phi 9.1)', ageS: 38 }, now);
+      set(
+        fleet,
+        nodeId,
+        {
+          status: 'SUSPECT',
+          healthScore: 30,
+          ...reasonFields({ kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 2500, phi: 9.1 }),
+          ageS: 38,
+        },
+        now,
+      );
     const all = [...fleet.members.values()].filter(({ zone }) => zone === 'zone-b').length;
-    const reason = `${silent.length} of ${all} members of zone-b are silent at once`;
+    const why = reasonFields({ kind: 'mass-silence', silent: silent.length, members: all, zone: 'zone-b' });
     return {
       ...fleet,
-      brakes: [{ zone: 'zone-b', reason, sinceUnixMs: now - 38_000, holdsUntilUnixMs: now + 22_000, nodeIds: silent }],
+      brakes: [{ zone: 'zone-b', ...why, sinceUnixMs: now - 38_000, holdsUntilUnixMs: now + 22_000, nodeIds: silent }],
     };
   },
   lost: (fleet, now) => {
     for (const { nodeId, service } of fleet.members.values())
-      if (service === 'billing') set(fleet, nodeId, { status: 'DOWN', healthScore: 0, reason: CRASHED, ageS: 9 }, now);
+      if (service === 'billing')
+        set(fleet, nodeId, { status: 'DOWN', healthScore: 0, ...reasonFields(CRASHED), ageS: 9 }, now);
     return undefined;
   },
   odd: (fleet, now) => {
@@ -226,12 +260,16 @@ const SET_UP: Readonly<Record<Scene, (fleet: Parts, nowUnixMs: number) => Fleet 
       ...memberOf(long, 's'.repeat(63), zones[2] ?? '', 3, now),
       status: 'DOWN',
       healthScore: 0,
-      reason: 'evicted by <b>ada</b>: "sick" \u202Eneddih',
+      ...reasonFields({ kind: 'operator', action: 'evict', by: '<b>ada</b>', comment: '"sick" ‮neddih' }),
     });
     set(
       fleet,
       'billing-1',
-      { status: 'DEGRADED', reason: 'health score 40: the check "<script>" fails', ageS: 80 },
+      {
+        status: 'DEGRADED',
+        ...reasonFields({ kind: 'score', score: 40, symptom: { kind: 'check', name: '<script>', detail: '' } }),
+        ageS: 80,
+      },
       now,
     );
     return undefined;

@@ -1,5 +1,6 @@
 /** A made-up past for a fleet, answered as a consumer would: 45 days, with crashes, outages and a gap. */
-import type { MemberStatus, MemberStatusView } from '@muster/contracts';
+import type { MemberStatus, MemberStatusView, Reason } from '@muster/contracts';
+import { reasonFields } from '@muster/explain';
 import { memberHistory, membersAt, serviceHistory, servicesHistory, type StoredChange } from '@muster/history';
 import { CRASHED } from './fleet.ts';
 
@@ -42,12 +43,12 @@ function changesOf({ nodeId, service, zone }: MemberStatusView, at: number): Sto
   const crashes = [...(at % 3 === 0 ? [30.5 + ((at * 97) % 450)] : []), ...(service === 'billing' ? [200, 9] : [])];
   const steps = crashes
     .toSorted((one, other) => other - one)
-    .flatMap((hours): [number, MemberStatus, string][] => [
+    .flatMap((hours): [number, MemberStatus, Reason][] => [
       [hours, 'DOWN', CRASHED],
-      [hours - 0.2, 'JOINING', 'back after DOWN'],
-      [hours - 0.21, 'HEALTHY', 'stable for 30 s'],
+      [hours - 0.2, 'JOINING', { kind: 'returned', after: 'DOWN' }],
+      [hours - 0.21, 'HEALTHY', { kind: 'stable', forMs: 30_000 }],
     ]);
-  steps.unshift([AGE_HOURS, 'HEALTHY', 'first beat']);
+  steps.unshift([AGE_HOURS, 'HEALTHY', { kind: 'first-heartbeat' }]);
   return steps.map(([hours, to, reason], index) => ({
     atUnixMs: startedUnixMs - Math.round(hours * HOUR_MS),
     nodeId,
@@ -56,7 +57,7 @@ function changesOf({ nodeId, service, zone }: MemberStatusView, at: number): Sto
     from: steps[index - 1]?.[1] ?? null,
     to,
     marks: [],
-    reason,
+    ...reasonFields(reason),
     source: '',
     incarnation: 1,
     index,

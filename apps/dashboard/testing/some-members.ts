@@ -1,5 +1,6 @@
 /** Members for tests of pure functions. */
 import type { BriefMember } from '@muster/contracts';
+import { reasonFields } from '@muster/explain';
 
 /** `a-1`, `a-2`, … of the service `a`, healthy for five hours. */
 export const someMembers = (count: number, facts: Partial<BriefMember>): BriefMember[] =>
@@ -7,7 +8,7 @@ export const someMembers = (count: number, facts: Partial<BriefMember>): BriefMe
     nodeId: `a-${at + 1}`,
     incarnation: 1,
     status: 'HEALTHY',
-    reason: 'stable for 30.0 s',
+    ...reasonFields({ kind: 'stable', forMs: 30000 }),
     service: 'a',
     zone: 'zone-a',
     tags: {},

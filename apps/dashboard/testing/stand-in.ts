@@ -4,7 +4,8 @@
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { MemberStatusView, WatchMessage } from '@muster/contracts';
+import type { MemberStatusView, OperatorAction, Reason, WatchMessage } from '@muster/contracts';
+import { formatReason, reasonFields } from '@muster/explain';
 import { CALLS } from './causes.ts';
 import { groupsAnswer } from './consumer-groups.ts';
 import { type Fleet, statusOf, termsOf } from './fleet.ts';
@@ -55,7 +56,7 @@ export class StandIn {
   }
 
   /** Changes a member and notifies all watchers. A new member needs all its fields. */
-  change(nodeId: string, facts: Partial<MemberStatusView>, update?: string): void {
+  change(nodeId: string, facts: Partial<MemberStatusView>, update?: Reason): void {
     const before = this.fleet.members.get(nodeId);
     this.index += 1;
     const member = { ...before, ...facts, nodeId, index: this.index } as MemberStatusView;
@@ -67,7 +68,7 @@ export class StandIn {
       term: 7,
       from,
       member,
-      ...(update === undefined ? {} : { update }),
+      ...(update === undefined ? {} : { update: formatReason(update), updateFacts: update }),
     });
   }
 
@@ -155,11 +156,15 @@ export class StandIn {
     for await (const chunk of request) chunks.push(chunk as Buffer);
     const body = JSON.parse(Buffer.concat(chunks).toString() || '{}') as { by?: string; reason?: string } | null;
     this.actions.push({ path: request.url ?? '', body });
-    const done = { drain: 'drained', cordon: 'cordoned', uncordon: 'uncordoned', evict: 'evicted' }[action] ?? action;
-    const why = `${done} by ${body?.by || 'operator'}${body?.reason ? `: ${body.reason}` : ''}`;
+    const why: Reason = {
+      kind: 'operator',
+      action: action as OperatorAction,
+      by: body?.by ?? '',
+      comment: body?.reason ?? '',
+    };
     const changedAtUnixMs = Date.now();
     if (action === 'evict')
-      this.change(member.nodeId, { status: 'DOWN', healthScore: 0, reason: why, changedAtUnixMs });
+      this.change(member.nodeId, { status: 'DOWN', healthScore: 0, ...reasonFields(why), changedAtUnixMs });
     else
       this.change(
         member.nodeId,

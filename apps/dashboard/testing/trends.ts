@@ -1,5 +1,6 @@
 /** A made-up hour of the member `catalog-2`: a restart in the middle, and trouble of every kind in the last 5 minutes. */
-import type { TrendEvent, Trends } from '@muster/contracts';
+import type { Reason, TrendEvent, Trends } from '@muster/contracts';
+import { reasonFields } from '@muster/explain';
 
 const STEPS = 360;
 const STEP_MS = 10_000;
@@ -12,12 +13,12 @@ export function trendsOf(fromUnixMs: number): Trends {
       return step >= TROUBLE_FROM ? bad(step) : well + Math.round(spread * Math.abs(Math.sin(step * step)));
     });
   const at = (step: number): number => fromUnixMs + step * STEP_MS;
-  const event = (step: number, from: TrendEvent['from'], to: TrendEvent['to'], reason: string): TrendEvent => ({
+  const event = (step: number, from: TrendEvent['from'], to: TrendEvent['to'], reason: Reason): TrendEvent => ({
     atUnixMs: at(step),
     nodeId: 'catalog-2',
     from,
     to,
-    reason,
+    ...reasonFields(reason),
   });
   return {
     fromUnixMs,
@@ -39,9 +40,9 @@ export function trendsOf(fromUnixMs: number): Trends {
       },
     ],
     events: [
-      event(GAP_FROM, 'HEALTHY', 'DOWN', 'process is gone'),
-      event(GAP_TO, 'JOINING', 'HEALTHY', 'admitted'),
-      event(TROUBLE_FROM, 'HEALTHY', 'DEGRADED', 'it says <b>500</b>'),
+      event(GAP_FROM, 'HEALTHY', 'DOWN', { kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 }),
+      event(GAP_TO, 'JOINING', 'HEALTHY', { kind: 'steady', beats: 3 }),
+      event(TROUBLE_FROM, 'HEALTHY', 'DEGRADED', { kind: 'text', text: 'it says <b>500</b>' }),
     ],
   };
 }

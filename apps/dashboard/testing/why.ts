@@ -1,12 +1,14 @@
 /** The evidence behind a made-up member, as a coordinator would give it. Pure. */
-import type { Evidence, MemberStatusView, ProbeResult, Why } from '@muster/contracts';
+import type { Evidence, MemberStatusView, ProbeResult, Reason, Why } from '@muster/contracts';
+import { reasonFields } from '@muster/explain';
 
 const WITNESSES = ['coordinator-2', 'gateway-1', 'orders-3'];
+const WAITING = { cause: 'unconfirmed', detail: 'the process exists, and may be silent for 15.0 s' };
 
 export function whyOf(member: MemberStatusView, nowUnixMs: number): Why {
-  const { nodeId, incarnation, status, reason, changedAtUnixMs, index, term, marks } = member;
+  const { nodeId, incarnation, status, reason, reasonFacts, changedAtUnixMs, index, term, marks } = member;
   const sinceMs = nowUnixMs - changedAtUnixMs;
-  const found = FOUND.find(([begins]) => reason.startsWith(begins));
+  const found = FOUND.find(([kind]) => kind === reasonFacts?.kind);
   const isBad = status === 'SUSPECT' || status === 'DOWN';
   const silenceMs = isBad ? sinceMs + (found?.[3] ?? 2500) : nowUnixMs % 1000;
   const evidence = (seen: Evidence['class'], silentMs: number, probes: Evidence['probes']): Evidence => ({
@@ -34,17 +36,23 @@ export function whyOf(member: MemberStatusView, nowUnixMs: number): Why {
     incarnation,
     status,
     reason,
+    reasonFacts,
     changedAtUnixMs,
     index,
     term,
     marks,
-    marked: marks.map((mark) => ({ mark, reason: 'drained by ada: new kernel', atUnixMs: changedAtUnixMs })),
+    marked: marks.map((mark) => ({
+      mark,
+      ...reasonFields({ kind: 'operator', action: 'drain', by: 'ada', comment: 'new kernel' }),
+      atUnixMs: changedAtUnixMs,
+    })),
     now: evidence(
       isBad ? (found?.[1] ?? 'late') : status === 'DEGRADED' ? 'overloaded' : 'alive',
       silenceMs,
       isBad ? probeResults(400) : [],
     ),
-    withheld: found?.[1] === 'stalled' ? 'unconfirmed: the process exists, and may be silent for 15.0 s' : '',
+    withheld: found?.[1] === 'stalled' ? `${WAITING.cause}: ${WAITING.detail}` : '',
+    ...(found?.[1] === 'stalled' && { withheldFacts: WAITING }),
     doubt: '',
     canary: { partition: 3, ageMs: 300 },
     damping: { penalty: isBad ? 1 : 0, suppressAt: 1.5, reuseBelow: 0.75, untilUnixMs: null },
@@ -59,6 +67,7 @@ export function whyOf(member: MemberStatusView, nowUnixMs: number): Why {
             index,
             atUnixMs: changedAtUnixMs,
             reason,
+            reasonFacts,
             observers: WITNESSES,
             evidence: evidence(found[1], found[3], probeResults(60)),
           }
@@ -66,11 +75,11 @@ export function whyOf(member: MemberStatusView, nowUnixMs: number): Why {
   };
 }
 
-/** What a reason begins with, its class, what probes find, and the silence at the verdict. Milliseconds. */
-const FOUND: ReadonlyArray<readonly [string, Evidence['class'], ProbeResult, number]> = [
-  ['process is gone', 'crashed', 'refused', 400],
-  ['process does not run', 'stalled', 'accepted', 2700],
-  ['no ', 'unreachable', 'silent', 2700],
+/** The kind of a reason, its class, what probes find, and the silence at the verdict. Milliseconds. */
+const FOUND: ReadonlyArray<readonly [Reason['kind'], Evidence['class'], ProbeResult, number]> = [
+  ['crashed', 'crashed', 'refused', 400],
+  ['stalled', 'stalled', 'accepted', 2700],
+  ['silent', 'unreachable', 'silent', 2700],
 ];
 
 const phiAt = (silenceMs: number): number =>

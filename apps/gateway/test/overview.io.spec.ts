@@ -10,6 +10,7 @@ import {
 } from '@muster/contracts';
 import type { RunningService } from '@muster/service-host';
 import { until } from '@muster/testing';
+import { reasonFields } from '@muster/wording';
 import type { FakeCoordinator } from '../testing/fake-coordinator.js';
 import { memberOf } from '../testing/members.js';
 import { ask, type Gateways, gateways, isReady } from '../testing/running-gateway.js';
@@ -158,7 +159,10 @@ test('coordinators are told as their leader knows them, and as silent when none 
 });
 
 test('problems come from the view where coordinators have no leader, or do not answer', async () => {
-  const fake = await all.coordinator(['a', { status: 'DOWN', reason: 'process is gone' }], ['b', {}]);
+  const fake = await all.coordinator(
+    ['a', { status: 'DOWN', ...reasonFields({ kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 }) }],
+    ['b', {}],
+  );
   fake.answer = (_, response) => say(response, { statusCode: 503, code: 'NO_LEADER', message: 'no leader' }, 503);
   const running = await all.gateway([fake.url]);
   await until('ready', isReady(running));

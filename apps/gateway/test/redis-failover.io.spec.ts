@@ -96,7 +96,7 @@ function survives(): void {
       await redis.fill(true);
       const fullMs = performance.now();
       const [one] = gateways;
-      const action = { nodeId: 'a', kind: 'cordon', reason: '' } as const;
+      const action = { nodeId: 'a', kind: 'cordon', reason: { kind: 'text', text: '' } as const } as const;
       for (const work of [() => one!.view.applyAction(action), () => sessions.signIn(BOB)])
         expect((await failureOf(work())).message).toMatch(/maxmemory/);
       let wasSignedIn = true;

@@ -101,7 +101,9 @@ test('B1: agents beat to gateways, which route, list, drain and tell events toge
     (text) => text === 'from b',
   );
   expect(whySchema.parse(await read(two, '/cluster/members/a/why'))).toMatchObject({
-    marked: [{ mark: 'draining', reason: 'drained by ada: new kernel' }],
+    marked: [
+      { mark: 'draining', reasonFacts: { kind: 'operator', action: 'drain', by: 'ada', comment: 'new kernel' } },
+    ],
   });
   expect((await order(one, '/cluster/members/nobody/drain')).status).toBe(404);
   expect((await order(one, '/cluster/members/a/forget')).status).toBe(409);

@@ -1,3 +1,4 @@
+import { reasonFields } from '@muster/explain';
 import { type Change, judge, type MadeFault, type MemorySample, type Seen } from './judge.js';
 
 const MIB = 2 ** 20;
@@ -11,7 +12,7 @@ const fault = (kind: MadeFault['kind'], forMs: number, target = 'web-1'): MadeFa
 const down = (more: Partial<Change> = {}): Change => ({
   nodeId: 'web-1',
   status: 'DOWN',
-  reason: 'no heartbeat for 3 s',
+  ...reasonFields({ kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 3000 }),
   atUnixMs: 103_000,
   ...more,
 });
@@ -29,13 +30,16 @@ const opened = {
   title: 'web-1 has crashed',
 } as const;
 const closed = { ...opened, change: 'closed' } as const;
-const stalled = down({ nodeId: 'web-2', status: 'SUSPECT', reason: 'its main loop has not moved for 0.7 s' });
+const stalled = down({ nodeId: 'web-2', status: 'SUSPECT', ...reasonFields({ kind: 'blocked', forMs: 700 }) });
 const waited = (forMs: number): Seen['waits'] => [{ nodeId: 'web-2', forMs, untilUnixMs: 103_200 }];
 
 const crashDuring = (target: string, atUnixMs = 103_010): Partial<Seen> => ({
   faults: [fault('kill', 35_000), fault('kill', 35_000, target)],
   crashes: [{ nodeId: 'orders-1', atUnixMs, report: 'exit code 1' }],
-  changes: [down(), down({ nodeId: 'orders-1', reason: 'process is gone' })],
+  changes: [
+    down(),
+    down({ nodeId: 'orders-1', ...reasonFields({ kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 }) }),
+  ],
 });
 const aboutOrders = [opened, closed].map((one) => ({ ...one, key: 'service/orders', title: 'orders fails' }));
 const dated = (openedAtUnixMs: number, receivedUnixMs: number): Partial<Seen> => ({
@@ -45,7 +49,7 @@ const dated = (openedAtUnixMs: number, receivedUnixMs: number): Partial<Seen> =>
 const GOOD: Seen = {
   members: ['web-1', 'web-2'],
   faults: [fault('kill', 35_000)],
-  changes: [down({ reason: 'process is gone: connection refused' })],
+  changes: [down({ ...reasonFields({ kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 }) })],
   records: { acknowledged: 40, stored: 40, unread: 0 },
   requests: failed(101_000, 101_005),
   memory: memory(60, () => 100),

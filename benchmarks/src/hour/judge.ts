@@ -1,5 +1,5 @@
 /** Compares what was seen in a drill with the faults that were made. Pure. All times are of one machine's wall clock. */
-import type { MemberStatus, ProblemChange } from '@muster/contracts';
+import type { MemberStatus, ProblemChange, Reason } from '@muster/contracts';
 import { spread } from '../report.js';
 import { SERVICES as SHOP_SERVICES } from '../corpus/applications/shop.js';
 import { type Fault, roleOf } from './plan.js';
@@ -15,6 +15,7 @@ export interface Change {
   readonly nodeId: string;
   readonly status: MemberStatus;
   readonly reason: string;
+  readonly reasonFacts?: Reason | undefined;
   readonly atUnixMs: number;
 }
 
@@ -114,8 +115,8 @@ function exactCounts({ records: { acknowledged, stored, unread } }: Seen): Findi
   ]);
 }
 
-function isStarved({ nodeId, status, reason, atUnixMs }: Change, waits: readonly Wait[]): boolean {
-  if (status !== 'SUSPECT' || !reason.startsWith('its main loop has not moved')) return false;
+function isStarved({ nodeId, status, reasonFacts, atUnixMs }: Change, waits: readonly Wait[]): boolean {
+  if (status !== 'SUSPECT' || reasonFacts?.kind !== 'blocked') return false;
   const near = waits.filter(
     (wait) => wait.nodeId === nodeId && Math.abs(wait.untilUnixMs - atUnixMs) <= STARVED.nearMs,
   );
@@ -143,11 +144,11 @@ function noFalseVerdict(seen: Seen): Finding {
   return finding('no verdict is false', faults.length, what, breaches);
 }
 
-function whyFalse({ status, reason }: Change, fault: MadeFault | undefined): string | null {
+function whyFalse({ status, reasonFacts }: Change, fault: MadeFault | undefined): string | null {
   if (fault === undefined) return 'it was not harmed';
   if (status === 'LEFT') return 'nobody told it to leave';
   if (status !== 'DOWN' || fault.kind === 'kill') return null;
-  if (reason.startsWith('process is gone')) return 'its process lived';
+  if (reasonFacts?.kind === 'crashed') return 'its process lived';
   const isPause = fault.kind === 'freeze' && lengthMsOf(fault) < FREEZE_TOLERATED_MS;
   return isPause ? `it was frozen for only ${lengthMsOf(fault)} ms` : null;
 }

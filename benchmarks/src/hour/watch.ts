@@ -43,9 +43,9 @@ export class Watch {
       .map(
         ({
           data: {
-            member: { nodeId, status, reason, changedAtUnixMs },
+            member: { nodeId, status, reason, reasonFacts, changedAtUnixMs },
           },
-        }) => ({ nodeId, status, reason, atUnixMs: changedAtUnixMs }),
+        }) => ({ nodeId, status, reason, reasonFacts, atUnixMs: changedAtUnixMs }),
       );
     this.changes.push(...changes);
     return changes;

@@ -5,6 +5,7 @@
 import { type ClusterEvent, isMemberEvent } from '@muster/contracts';
 import { type HistoryPiece, ActionHistory, type Seat, until } from '@muster/test-cluster';
 import { HistoryCheck } from '@muster/testing';
+import { upgradeMember } from '@muster/upgrade';
 import type { Fleet } from './fleet.js';
 import { Place } from './place.js';
 import { Traffic } from './traffic.js';
@@ -105,8 +106,8 @@ export class Drill {
 
   private heed(event: ClusterEvent): void {
     if (!isMemberEvent(event)) return void this.broken.push(`a brake engaged: ${JSON.stringify(event.data)}`);
-    const { nodeId, status, reason } = event.data.member;
-    if (status === 'SUSPECT' && reason.startsWith('its main loop has not moved')) this.stalls += 1;
+    const { nodeId, status, reason, reasonFacts } = upgradeMember(event.data.member);
+    if (status === 'SUSPECT' && reasonFacts?.kind === 'blocked') this.stalls += 1;
     else if (status === 'SUSPECT' || status === 'DOWN') this.broken.push(`${nodeId} ${status}: ${reason}`);
   }
 

@@ -2,6 +2,7 @@
 import { messageOf } from '@muster/base';
 import type { ClusterStatus } from '@muster/contracts';
 import { noWeakerThan } from '@muster/net';
+import { upgradeStatus } from '@muster/upgrade';
 import { CliError, EXIT } from '../exit-codes.js';
 import { getJson, isOverloaded, type JsonAnswer, type Token } from './http-json.js';
 import { tokenAt } from './token-rule.js';
@@ -25,8 +26,8 @@ export async function readStatus(urls: readonly string[], token?: Token): Promis
       isBusy ||= isOverloaded({ status, body });
       isClosed ||= ['UNAUTHENTICATED', 'FORBIDDEN'].includes(codeOf(body));
       if (status !== 200 || !looksLikeStatus(body)) refusals.push(`${url}: answered ${status}${errorOf(body)}`);
-      else if (body.hasQuorum) return { url, status: body };
-      else alone ??= { url, status: body };
+      else if (body.hasQuorum) return { url, status: upgradeStatus(body) };
+      else alone ??= { url, status: upgradeStatus(body) };
     } catch (error) {
       refusals.push(`${url}: ${messageOf(error)}`);
     }

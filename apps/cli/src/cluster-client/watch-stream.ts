@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { ClusterView, Follower, positionOf } from '@muster/cluster-watch';
 import type { WatchMessage } from '@muster/contracts';
+import { upgradeWatchMessage } from '@muster/upgrade';
 import { tlsInUse, type Token } from './http-json.js';
 
 /** Maximum backoff. Short, because a person is waiting for the cluster to return. Milliseconds. */
@@ -63,7 +64,7 @@ function parseMessage(data: string): WatchMessage | null {
     const message: unknown = JSON.parse(data);
     if (typeof message !== 'object' || message === null || !('kind' in message)) return null;
     return ['snapshot', 'member', 'brakes', 'removed', 'pulse'].includes(String(message.kind))
-      ? (message as WatchMessage)
+      ? upgradeWatchMessage(message as WatchMessage)
       : null;
   } catch {
     return null;

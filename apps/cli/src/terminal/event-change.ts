@@ -1,5 +1,6 @@
 /** Filters cluster events and converts them to timeline changes. Pure. */
 import type { ClusterEvent, MemberEvent, ServiceChange } from '@muster/contracts';
+import { reasonOf, updateOf } from '@muster/explain';
 import { marksOf } from './marks.js';
 import type { MembershipChange } from './timeline.js';
 
@@ -30,12 +31,12 @@ export function isMeant(event: ClusterEvent, { nodes, services, zones, states }:
 export function changeOf(event: ClusterEvent): MembershipChange {
   const atUnixMs = Date.parse(event.time);
   if (!isOfMember(event)) {
-    const { brake, reason } = event.data;
+    const { brake } = event.data;
     const step = event.type.split('.')[3] as Extract<MembershipChange, { kind: 'brake' }>['step'];
-    return { ...brake, kind: 'brake', atUnixMs, step, reason };
+    return { ...brake, kind: 'brake', atUnixMs, step, reason: reasonOf(event.data) };
   }
-  const { from, to, member, update } = event.data;
-  const { nodeId, reason } = member;
+  const { from, to, member } = event.data;
+  const [{ nodeId }, reason, update] = [member, reasonOf(member), updateOf(event.data)];
   const marks = marksOf(member);
   if (update === undefined) return { kind: 'status', atUnixMs, nodeId, from, to, reason };
   return {

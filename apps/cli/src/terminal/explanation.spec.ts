@@ -1,4 +1,5 @@
 import { type Evidence, MEMBER_STATUSES, type Why, whySchema } from '@muster/contracts';
+import { reasonFields } from '@muster/explain';
 import pc from 'picocolors';
 import { explain } from './explanation.js';
 
@@ -21,7 +22,7 @@ const why = (more: Partial<Why> = {}): Why => ({
   nodeId: 'producer-1',
   incarnation: 1,
   status: 'HEALTHY',
-  reason: '3 beats in a row',
+  ...reasonFields({ kind: 'steady', beats: 3 }),
   changedAtUnixMs: NOW - 60_000,
   index: 12,
   term: 1,
@@ -40,7 +41,7 @@ const shown = (of: Why, columns: number | null = null): string[] =>
 const text = (of: Why): string => shown(of).join('\n');
 const suspect = why({
   status: 'SUSPECT',
-  reason: 'no heartbeat for 2.5 s (phi 8.0)',
+  ...reasonFields({ kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 2500, phi: 8 }),
   now: evidence({
     class: 'unreachable',
     silenceMs: 3000,
@@ -57,7 +58,7 @@ const suspect = why({
     status: 'SUSPECT',
     index: 12,
     atUnixMs: NOW - 60_000,
-    reason: 'no heartbeat for 2.5 s (phi 8.0)',
+    ...reasonFields({ kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 2500, phi: 8 }),
     observers: ['coordinator-1'],
     evidence: evidence({ class: 'unreachable' }),
   },
@@ -128,7 +129,7 @@ const sentences: ReadonlyArray<{ name: string; of: Why; says: RegExp }> = [
     name: 'of one that was evicted, the order and not an older verdict',
     of: why({
       status: 'DOWN',
-      reason: 'evicted by ada: sick',
+      ...reasonFields({ kind: 'operator', action: 'evict', by: 'ada', comment: 'sick' }),
       now: evidence({ class: 'evicted' }),
       lastVerdict: {
         status: 'DOWN',
@@ -150,7 +151,13 @@ const sentences: ReadonlyArray<{ name: string; of: Why; says: RegExp }> = [
     name: 'who set a mark, when, and why',
     of: why({
       marks: ['draining'],
-      marked: [{ mark: 'draining', reason: 'drained by ada: release 7', atUnixMs: NOW - 5000 }],
+      marked: [
+        {
+          mark: 'draining',
+          ...reasonFields({ kind: 'operator', action: 'drain', by: 'ada', comment: 'release 7' }),
+          atUnixMs: NOW - 5000,
+        },
+      ],
     }),
     says: /^ {2}marks {6}draining since \d\d:\d\d:\d\d by ada: release 7$/m,
   },

@@ -1,9 +1,8 @@
 /** How the answer to "why" is laid out on a terminal: a sentence, then the facts, then what would change it. */
-import type { Evidence, LeaseView, ProbeResult, Why } from '@muster/contracts';
+import type { Evidence, LeaseView, ProbeResult, Reason, Why } from '@muster/contracts';
 import {
   EVIDENCE_LABELS,
-  isVerdictAgreed,
-  type Reader,
+  formatAuthor,
   formatCheck,
   formatDamping,
   formatDeadlines,
@@ -12,9 +11,13 @@ import {
   formatLane,
   formatLoop,
   formatObserver,
+  formatReason,
   formatRhythm,
   formatUnreached,
-  rewordStored,
+  isOrder,
+  isVerdictAgreed,
+  type Reader,
+  reasonOf,
   splitAdvice,
   verdictSentence,
   whatToDo,
@@ -73,26 +76,26 @@ export function explain(why: Why, options: ExplainOptions): string[] {
 }
 
 /** The reason of an action begins with its verb, which would repeat the mark. */
-const causeOf = (reason: string): string => /^(?:cordoned|drained)( by .*)$/s.exec(reason)?.[1] ?? `: ${reason}`;
+function formatMarkCause(reason: Reason): string {
+  return isOrder(reason) ? ` ${formatAuthor(reason)}` : `: ${formatReason(reason)}`;
+}
 
 function factsOf(why: Why, nowUnixMs: number): Fact[] {
   const { lastVerdict, marked = [], doubled = null } = why;
   return [
-    ['agreed', `${why.status}: ${rewordStored(why.reason)} (last change at index ${why.index}, term ${why.term})`],
+    ['agreed', `${why.status}: ${formatReason(reasonOf(why))} (last change at index ${why.index}, term ${why.term})`],
     ...(marked.length === 0
       ? []
       : [
           [
             'marks',
-            ...marked.map(({ mark, reason, atUnixMs }) => `${mark} since ${formatClock(atUnixMs)}${causeOf(reason)}`),
+            ...marked.map((set) => `${set.mark} since ${formatClock(set.atUnixMs)}${formatMarkCause(reasonOf(set))}`),
           ] as const,
         ]),
     ...(doubled === null ? [] : [['node id', formatDoubled(doubled, nowUnixMs)] as const]),
     ...seenFacts(why),
     ['observer', formatObserver(why)],
-    ...(why.brake === ''
-      ? []
-      : [['brake', `not marked DOWN for missing heartbeats alone: ${rewordStored(why.brake)}`] as const]),
+    ...(why.brake === '' ? [] : [['brake', `not marked DOWN for missing heartbeats alone: ${why.brake}`] as const]),
     ['damping', formatDamping(why.damping)],
     ...(lastVerdict === null ? [] : [verdictFact(lastVerdict, isVerdictAgreed(why), nowUnixMs)]),
   ];
@@ -199,7 +202,7 @@ function probeLines(probes: Evidence['probes']): string[] {
 
 /** The evidence at the last verdict. Status and reason are omitted if the `agreed` line already shows them. */
 function verdictFact(
-  { status, atUnixMs, index, reason, observers, evidence }: NonNullable<Why['lastVerdict']>,
+  { status, atUnixMs, index, reason, reasonFacts, observers, evidence }: NonNullable<Why['lastVerdict']>,
   isAgreed: boolean,
   nowUnixMs: number,
 ): Fact {
@@ -212,7 +215,7 @@ function verdictFact(
     ...(isAgreed
       ? []
       : [
-          `${status} at ${formatClock(atUnixMs)}, ${formatDuration(nowUnixMs - atUnixMs)} ago (index ${index}): ${rewordStored(reason)}`,
+          `${status} at ${formatClock(atUnixMs)}, ${formatDuration(nowUnixMs - atUnixMs)} ago (index ${index}): ${formatReason(reasonOf({ reason, reasonFacts }))}`,
         ]),
     `${evidence.class} after ${formatDuration(evidence.silenceMs)} without a heartbeat, phi ${evidence.phi.toFixed(1)}${seenBy}`,
     ...(probes === '' ? [] : [`probes then: ${probes}`]),

@@ -2,9 +2,13 @@
  * Turns the messages of `/cluster/watch` into changes worth a line. After a reconnect the snapshot is compared with
  * what was known, so that nothing that happened meanwhile is lost. Pure.
  */
-import type { Brake, ClusterStatus, MemberStatus, MemberStatusView, WatchMessage } from '@muster/contracts';
+import type { Brake, ClusterStatus, MemberStatus, MemberStatusView, Reason, WatchMessage } from '@muster/contracts';
+import { faultDetailOf, reasonOf, updateOf } from '@muster/explain';
 import { marksOf } from './marks.js';
 import type { MembershipChange } from './timeline.js';
+
+/** A removal in the stream has no reason. */
+const FORGOTTEN: Reason = { kind: 'text', text: 'forgotten' };
 
 interface Known {
   readonly status: MemberStatus;
@@ -24,7 +28,7 @@ export class MembershipView {
       case 'snapshot':
         return this.applySnapshot(message.status, nowUnixMs);
       case 'member':
-        return this.applyMember(message.member, message.from, message.update, nowUnixMs);
+        return this.applyMember(message.member, message.from, updateOf(message), nowUnixMs);
       case 'removed':
         if (!this.members.delete(message.nodeId)) return [];
         return [
@@ -34,12 +38,14 @@ export class MembershipView {
             nodeId: message.nodeId,
             from: null,
             to: 'REMOVED',
-            reason: 'forgotten',
+            reason: FORGOTTEN,
           },
         ];
       case 'brakes': {
         const seen = this.applyBrakes(message.brakes, nowUnixMs);
-        return message.news === undefined ? seen : [{ kind: 'brake', atUnixMs: nowUnixMs, ...message.news }];
+        return message.news === undefined
+          ? seen
+          : [{ kind: 'brake', atUnixMs: nowUnixMs, ...message.news, reason: reasonOf(message.news) }];
       }
       case 'pulse':
         return [];
@@ -53,7 +59,7 @@ export class MembershipView {
   private applyMember(
     member: MemberStatusView,
     from: MemberStatus | null,
-    update: string | undefined,
+    update: Reason | undefined,
     nowUnixMs: number,
   ): MembershipChange[] {
     const { nodeId, status } = member;
@@ -67,13 +73,14 @@ export class MembershipView {
           nodeId,
           from,
           to: status,
-          reason: reasonOf(member, before),
+          reason: reasonOf(member),
+          gainedMarks: gainedMarks(member, before),
         },
       ];
     const what = newMarks(before.marks, now.marks);
     // Repeated messages and changes of address or tags are not shown.
     if (what === '') return [];
-    return [{ kind: 'update', atUnixMs: nowUnixMs, nodeId, what, marks: now.marks, reason: update ?? '' }];
+    return [{ kind: 'update', atUnixMs: nowUnixMs, nodeId, what, marks: now.marks, reason: update }];
   }
 
   private applySnapshot(status: ClusterStatus, nowUnixMs: number): MembershipChange[] {
@@ -90,7 +97,8 @@ export class MembershipView {
           nodeId: member.nodeId,
           from: before?.status ?? null,
           to: now.status,
-          reason: reasonOf(member, before),
+          reason: reasonOf(member),
+          gainedMarks: gainedMarks(member, before),
         });
       else if (what !== '')
         changes.push({
@@ -99,14 +107,17 @@ export class MembershipView {
           nodeId: member.nodeId,
           what,
           marks: now.marks,
-          reason: before?.marks.includes('failing') === true ? '' : (member.failing?.detail ?? ''),
+          reason:
+            before?.marks.includes('failing') === true
+              ? undefined
+              : member.failing && { kind: 'failing', fault: faultDetailOf(member.failing) },
         });
     }
     for (const nodeId of this.members.keys()) {
       if (nodeId in status.membership) continue;
       const from = this.members.get(nodeId)?.status ?? null;
       this.members.delete(nodeId);
-      changes.push({ kind: 'status', atUnixMs: nowUnixMs, nodeId, from, to: 'REMOVED', reason: 'forgotten' });
+      changes.push({ kind: 'status', atUnixMs: nowUnixMs, nodeId, from, to: 'REMOVED', reason: FORGOTTEN });
     }
     const brakes = this.applyBrakes(status.brakes ?? [], nowUnixMs);
     if (this.hasSnapshot) changes.push(...brakes);
@@ -119,10 +130,13 @@ export class MembershipView {
     this.brakes = new Map(brakes.map((brake) => [brake.zone, brake]));
     const engaged = brakes
       .filter(({ zone }) => !before.has(zone))
-      .map(({ zone, reason }) => ({ kind: 'brake', atUnixMs: nowUnixMs, zone, step: 'engaged', reason }) as const);
+      .map(
+        (brake) =>
+          ({ kind: 'brake', atUnixMs: nowUnixMs, zone: brake.zone, step: 'engaged', reason: reasonOf(brake) }) as const,
+      );
     const released = [...before.keys()]
       .filter((zone) => !this.brakes.has(zone))
-      .map((zone) => ({ kind: 'brake', atUnixMs: nowUnixMs, zone, step: 'released', reason: '' }) as const);
+      .map((zone) => ({ kind: 'brake', atUnixMs: nowUnixMs, zone, step: 'released' }) as const);
     return [...engaged, ...released];
   }
 
@@ -134,11 +148,8 @@ export class MembershipView {
   }
 }
 
-/** The reason for a transition, followed by any marks that it added. */
-function reasonOf(member: MemberStatusView, before: Known | undefined): string {
-  const gained = marksOf(member).filter((mark) => before?.marks.includes(mark) !== true);
-  return [member.reason, ...gained].join(' · ');
-}
+const gainedMarks = (member: MemberStatusView, before: Known | undefined): string[] =>
+  marksOf(member).filter((mark) => before?.marks.includes(mark) !== true);
 
 /** Describes changed marks, such as `draining` or `not cordoned`; empty if none changed. */
 function newMarks(before: readonly string[], now: readonly string[]): string {

@@ -1,7 +1,7 @@
 /** Why a service has or has not appeared, from what the cluster and the processes of this machine say. Pure. */
 import type { PreloadStatus } from '@muster/agent';
 import type { MemberStatusView, Problem } from '@muster/contracts';
-import { plain, rewordStored } from '@muster/explain';
+import { formatReason, plain, reasonOf } from '@muster/explain';
 import type { Finding } from './finding.js';
 
 export interface NodeProcess {
@@ -66,7 +66,7 @@ function ofMembers({ service, members }: ServiceFacts): Finding {
     return finding(
       'members',
       'wrong',
-      `${gone.nodeId} is ${gone.status}: ${rewordStored(gone.reason)}`,
+      `${gone.nodeId} is ${gone.status}: ${formatReason(reasonOf(gone))}`,
       `\`muster why ${gone.nodeId}\``,
     );
   const others = listed([...new Set(members.map((one) => one.service))].toSorted());

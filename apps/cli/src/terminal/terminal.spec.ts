@@ -1,3 +1,4 @@
+import type { Reason } from '@muster/contracts';
 import { formatDuration } from '@muster/explain';
 import { layOutTable, padRight, wrap } from './layout.js';
 import { commandIn, createTerminal, isColourWanted, type OutputStream } from './terminal.js';
@@ -32,7 +33,7 @@ describe('colour', () => {
 });
 
 describe('the timeline', () => {
-  const show = (isTTY: boolean, reason: string): string[] => {
+  const show = (isTTY: boolean, reason: Reason, gainedMarks: string[] = []): string[] => {
     const out = stream(isTTY);
     new Timeline(createTerminal({ NO_COLOR: '1' }, out, out), 0).change({
       kind: 'status',
@@ -41,18 +42,19 @@ describe('the timeline', () => {
       from: 'HEALTHY',
       to: 'SUSPECT',
       reason,
+      gainedMarks,
     });
     return out.text.trimEnd().split('\n');
   };
 
   test('a change is one line: time, node, from and to, reason', () => {
-    expect(show(true, 'no heartbeat for 2.6 s (phi 8.0) · damped')).toEqual([
+    expect(show(true, { kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 2600, phi: 8 }, ['damped'])).toEqual([
       '  23:05:09  producer-1     HEALTHY → SUSPECT   no heartbeat for 2.6 s · damped',
     ]);
   });
 
   test('a long reason stays in its column and within 80 columns', () => {
-    const lines = show(true, long);
+    const lines = show(true, { kind: 'text', text: long });
     expect(lines.length).toBeGreaterThan(1);
     expect(lines.every((line) => line.length <= 80)).toBe(true);
     expect(lines.map((line) => line.slice(47)).join(' ')).toBe(long);
@@ -67,10 +69,22 @@ describe('the timeline', () => {
       nodeId: 'producer-1',
       what: 'draining',
       marks: ['draining'],
-      reason: 'drained by ada',
+      reason: { kind: 'operator', action: 'drain', by: 'ada', comment: '' },
     });
-    timeline.change({ kind: 'brake', atUnixMs: AT, zone: 'zone-a', step: 'grown', reason: '4 of 6' });
-    timeline.change({ kind: 'brake', atUnixMs: AT, zone: null, step: 'released', reason: 'beats return' });
+    timeline.change({
+      kind: 'brake',
+      atUnixMs: AT,
+      zone: 'zone-a',
+      step: 'grown',
+      reason: { kind: 'text', text: '4 of 6' },
+    });
+    timeline.change({
+      kind: 'brake',
+      atUnixMs: AT,
+      zone: null,
+      step: 'released',
+      reason: { kind: 'text', text: 'beats return' },
+    });
     expect(out.text.trimEnd().split('\n')).toEqual([
       '  23:05:09  producer-1     draining            drained by ada',
       '  23:05:09  zone-a         brake grown         More members of zone-a stopped sending heartbeats: 4 of 6.',
@@ -79,7 +93,7 @@ describe('the timeline', () => {
   });
 
   test('in a pipe a change is one line, however long', () => {
-    expect(show(false, long)).toHaveLength(1);
+    expect(show(false, { kind: 'text', text: long })).toHaveLength(1);
   });
 });
 

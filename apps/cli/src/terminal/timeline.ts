@@ -1,6 +1,6 @@
 /** How a change of membership reads on a terminal: time, node, from → to, reason; one line where it fits. */
-import type { BrakeStep, MemberStatus, ServiceChange, ServiceState } from '@muster/contracts';
-import { formatServiceState, brakeHappened, happened, rewordStored } from '@muster/explain';
+import type { BrakeStep, MemberStatus, Reason, ServiceChange, ServiceState } from '@muster/contracts';
+import { brakeHappened, formatReason, formatServiceState, happened, reasonFields } from '@muster/explain';
 import { padRight, formatClock, wrap } from './layout.js';
 import type { Colours, Terminal } from './terminal.js';
 
@@ -15,7 +15,9 @@ export type MembershipChange =
       readonly nodeId: string;
       readonly from: MemberStatus | null;
       readonly to: Shown;
-      readonly reason: string;
+      readonly reason: Reason;
+      /** The marks that came with the status. */
+      readonly gainedMarks?: readonly string[];
     }
   /** Something else about it changed; `what` in a word or two: `draining`. */
   | {
@@ -24,7 +26,7 @@ export type MembershipChange =
       readonly nodeId: string;
       readonly what: string;
       readonly marks: readonly string[];
-      readonly reason: string;
+      readonly reason?: Reason | undefined;
     }
   /** A brake on verdicts; zone null is the cluster's. */
   | {
@@ -32,7 +34,7 @@ export type MembershipChange =
       readonly atUnixMs: number;
       readonly zone: string | null;
       readonly step: BrakeStep;
-      readonly reason: string;
+      readonly reason?: Reason | undefined;
     };
 
 const NODE_WIDTH_MIN = 13;
@@ -68,13 +70,16 @@ export function paintServiceState({ bold, green, red, yellow }: Colours, state: 
   return state === 'down' ? bold(red(label)) : state === 'impaired' ? yellow(label) : green(label);
 }
 
-/** Splits a reason from the marks appended to it. */
-const REASON_AND_MARKS = /^([^]*?)((?: · (?:cordoned|damped|draining|failing))*)$/;
-
-function formatTransition({ from, to, reason }: Extract<MembershipChange, { kind: 'status' }>): string {
-  if (to === 'REMOVED') return rewordStored(reason);
-  const [, own = reason, marks = ''] = REASON_AND_MARKS.exec(reason) ?? [];
-  return `${happened({ from, to, reason: own })}${marks}`;
+function formatTransition({
+  from,
+  to,
+  reason,
+  gainedMarks = [],
+}: Extract<MembershipChange, { kind: 'status' }>): string {
+  return [
+    to === 'REMOVED' ? formatReason(reason) : happened({ from, to, ...reasonFields(reason) }),
+    ...gainedMarks,
+  ].join(' · ');
 }
 
 export class Timeline {
@@ -98,21 +103,26 @@ export class Timeline {
         break;
       }
       case 'update':
-        this.line(change.atUnixMs, change.nodeId, colours.yellow(change.what), rewordStored(change.reason));
+        this.line(
+          change.atUnixMs,
+          change.nodeId,
+          colours.yellow(change.what),
+          change.reason === undefined ? '' : formatReason(change.reason),
+        );
         break;
       case 'brake':
         this.line(
           change.atUnixMs,
           change.zone ?? 'the cluster',
           `brake ${change.step === 'released' ? colours.green(change.step) : colours.yellow(change.step)}`,
-          brakeHappened(change.step, { ...change, nodeIds: [] }, change.reason),
+          brakeHappened(change.step, { zone: change.zone, reasonFacts: change.reason, nodeIds: [] }, change.reason),
         );
         break;
     }
   }
 
   service(atUnixMs: number, { name, to, reason }: ServiceChange): void {
-    this.line(atUnixMs, name, `service ${paintServiceState(this.terminal.colours, to)}`, rewordStored(reason));
+    this.line(atUnixMs, name, `service ${paintServiceState(this.terminal.colours, to)}`, reason);
   }
 
   /** Something that happened to a process or to the watching itself, in the columns of a change. */

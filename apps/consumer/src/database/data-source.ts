@@ -21,6 +21,7 @@ import { LogLookups1767100000000 } from './migrations/1767100000000-log-lookups.
 import { DatabaseId1767200000000 } from './migrations/1767200000000-database-id.js';
 import { BlockSummaries1767300000000 } from './migrations/1767300000000-block-summaries.js';
 import { MemberStanding1767400000000 } from './migrations/1767400000000-member-standing.js';
+import { ReasonFacts1767500000000 } from './migrations/1767500000000-reason-facts.js';
 
 /** Any number, the same in all replicas. */
 const MIGRATION_LOCK = 7_316_508_312;
@@ -49,6 +50,7 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
     DatabaseId1767200000000,
     BlockSummaries1767300000000,
     MemberStanding1767400000000,
+    ReasonFacts1767500000000,
   ],
   migrationsTableName: 'consumer_migration',
   installExtensions: false,

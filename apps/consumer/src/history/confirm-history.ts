@@ -1,6 +1,7 @@
 /** Compares the stored history with a coordinator's status. Without that, a time without events would stay unknown. */
 import type { ClusterStatus } from '@muster/contracts';
-import { NO_LONGER_A_MEMBER } from '@muster/history';
+import { WORDS_OF_2_0 } from '@muster/upgrade';
+import { reasonFields } from '@muster/wording';
 import type { Database } from '../database/database.js';
 import { storableJson } from '../database/postgres-text.js';
 import { queryRows } from '../database/query-rows.js';
@@ -15,21 +16,26 @@ const CONFIRM = `WITH confirmed AS (
     RETURNING 1
   ) SELECT 1 FROM confirmed`;
 
+/** Consumers of release 2.0 may share the database, and know such a row by its sentence. */
+const UNLISTED = reasonFields({ kind: 'unlisted' }, WORDS_OF_2_0);
+
 /** $1 source, $2 members, $3 index of the status, $4 time. */
 const RECONCILE = `WITH listed AS (
     SELECT m.*, member_standing(member) AS standing FROM jsonb_array_elements($2::jsonb) AS member,
       jsonb_to_record(member) AS m("nodeId" text, incarnation bigint, index bigint,
-      "changedAtUnixMs" float8, service text, zone text, status text, marks text[], reason text, failing jsonb)
+      "changedAtUnixMs" float8, service text, zone text, status text, marks text[], reason text, failing jsonb,
+      "reasonFacts" jsonb)
   ), latest AS (
     SELECT DISTINCT ON (node_id) * FROM member_change WHERE source = $1
     ORDER BY node_id DESC, incarnation DESC, log_index DESC, log_ordinal DESC
   )
   INSERT INTO member_change (${CHANGE_COLUMNS})
   SELECT "nodeId", $1, incarnation, index, 0, to_timestamp(GREATEST("changedAtUnixMs", (failing ->> 'sinceUnixMs')::float8) / 1000),
-    service, zone, NULL, status, marks, reason, true, failing, standing
+    service, zone, NULL, status, marks, reason, true, failing, standing, "reasonFacts", NULL
   FROM listed WHERE NOT EXISTS (SELECT FROM latest WHERE node_id = "nodeId" AND log_index >= index)
   UNION ALL
-  SELECT node_id, $1, incarnation, $3, 0, $4, service, zone, NULL, 'LEFT', '{}', '${NO_LONGER_A_MEMBER}', true, NULL, NULL
+  SELECT node_id, $1, incarnation, $3, 0, $4, service, zone, NULL, 'LEFT', '{}', '${UNLISTED.reason}', true, NULL, NULL,
+    '${JSON.stringify(UNLISTED.reasonFacts)}', true
   FROM latest WHERE to_status <> 'LEFT' AND log_index < $3::bigint AND node_id NOT IN (SELECT "nodeId" FROM listed)
   ON CONFLICT DO NOTHING`;
 

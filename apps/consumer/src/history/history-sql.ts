@@ -42,7 +42,8 @@ const placeOf = (name: string): string => `(${PLACE.replaceAll(/\w+/g, `COALESCE
  */
 export const changesOf = (kind: keyof typeof LIVES): string => `
   SELECT ${unixMsOf('time')} AS "atUnixMs", c.node_id AS "nodeId", service, zone, from_status AS "from", to_status AS "to",
-    marks, failing, standing, reason, c.source, c.incarnation::float8, c.log_index::float8 AS index, c.log_ordinal AS ordinal,
+    marks, failing, standing, reason, reason_facts::text AS "reasonFacts", is_removed AS "isRemoved",
+    c.source, c.incarnation::float8, c.log_index::float8 AS index, c.log_ordinal AS ordinal,
     is_snapshot AS "isSnapshot"
   FROM (${LIVES[kind]}) AS life ${lastBefore('$1', 'at_start')} ${lastBefore('$2', 'at_end')}, LATERAL (
     SELECT * ${OF_LIFE} AND (${PLACE}) BETWEEN ${placeOf('at_start')} AND ${placeOf('at_end')}
@@ -51,4 +52,4 @@ export const changesOf = (kind: keyof typeof LIVES): string => `
 
 /** Writers list the columns by name, because users may have added columns in between. */
 export const CHANGE_COLUMNS = `node_id, source, incarnation, log_index, log_ordinal, time, service, zone, from_status,
-  to_status, marks, reason, is_snapshot, failing, standing`;
+  to_status, marks, reason, is_snapshot, failing, standing, reason_facts, is_removed`;

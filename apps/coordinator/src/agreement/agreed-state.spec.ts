@@ -6,7 +6,13 @@ import { AgreedState } from './agreed-state.js';
 import type { AgreedCommand } from './commands.js';
 
 const rules = { ...membershipRules({ stabilisationMs: 1 }), historyMax: 4, outboxMax: 4 };
-const about = { term: 1, atUnixMs: 1_700_000_000_000, incarnation: 1, seq: 1, reason: 'test' };
+const about = {
+  term: 1,
+  atUnixMs: 1_700_000_000_000,
+  incarnation: 1,
+  seq: 1,
+  reason: { kind: 'text', text: 'test' } as const,
+};
 const join = (nodeId: string, more: Partial<MemberCommand> = {}): MemberCommand =>
   ({
     ...about,
@@ -88,7 +94,7 @@ test('where the history does not reach back, it tells what became of each member
     zone: 'z',
     nodeIds: ['b'],
     holdMs: 1000,
-    reason: 'silent',
+    reason: { kind: 'text', text: 'silent' },
   });
   for (let turn = 0; turn < 6; turn++) one.apply(join(`n${turn}`));
   expect(one.state.membership.forgottenIndex).toBeGreaterThan(3);
@@ -152,7 +158,7 @@ test.each([
 
 test('a member of the same index in the log of another cluster is another one', () => {
   const [saved, it] = [replica(), replica()];
-  saved.apply(join('a', { reason: 'another first beat' }));
+  saved.apply(join('a', { reason: { kind: 'text', text: 'another first beat' } }));
   it.apply(join('a'));
   it.reported.length = 0;
   it.apply({ kind: 'restore', term: 1, atUnixMs: 1, state: saved.state.snapshot() });
@@ -186,7 +192,7 @@ test('a snapshot that is written out while entries are applied is of the moment 
     kind: 'brake',
     term: 1,
     atUnixMs: about.atUnixMs,
-    reason: 'many at once',
+    reason: { kind: 'text', text: 'many at once' },
     zone: null,
     nodeIds: ['a'],
     holdMs: 1000,
@@ -200,7 +206,7 @@ test('a snapshot that is written out while entries are applied is of the moment 
     kind: 'brake',
     term: 1,
     atUnixMs: about.atUnixMs + 1,
-    reason: 'more',
+    reason: { kind: 'text', text: 'more' },
     zone: null,
     nodeIds: ['a', 'c'],
     holdMs: 2000,

@@ -19,11 +19,16 @@ import {
 } from '@muster/membership';
 import { edited, EMPTY_PROBLEM_STATE } from '@muster/problems';
 import {
+  FACTS_FROM,
   OWN_LISTS_FROM,
   type StoredProblemState,
+  toReleasedSnapshot,
   toReleasedState,
+  upgradeCommand,
   upgradeProblemEdit,
   upgradeProblemState,
+  upgradeSnapshot,
+  wordingAt,
 } from '@muster/upgrade';
 import type { LogEntry, StateMachine } from '@muster/replicated-log';
 import type { ChangeTraces } from './change-traces.js';
@@ -65,7 +70,7 @@ export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
     private readonly logger: Logger,
     readonly traces?: ChangeTraces,
   ) {
-    this.current = new Membership(rules);
+    this.current = new Membership(rules, undefined, { wording: wordingAt(this.stateVersion) });
     this.view = viewOf(() => this.current);
   }
 
@@ -77,7 +82,7 @@ export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
     if (command.kind === 'restore') return rejectIfStale(command.term, term) ?? this.replace(command, index, term);
     if (command.kind === 'problems') return rejectIfStale(command.term, term) ?? this.edit(command);
     if (command.kind === 'leases') return this.leases.apply(command, { index, term });
-    const outcome = this.current.apply({ index, term, command });
+    const outcome = this.current.apply({ index, term, command: upgradeCommand(command) });
     const changes = changesOf(outcome);
     this.leases.followMembership(changes);
     this.emit(changes);
@@ -88,10 +93,16 @@ export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
     const leases = this.leases.snapshot();
     const problems = this.stateVersion < OWN_LISTS_FROM ? toReleasedState(this.problemState) : this.problemState;
     return {
-      ...this.current.snapshot(),
+      ...this.storedMembership(),
       ...(this.problemState === EMPTY_PROBLEM_STATE ? {} : { problems }),
       ...(leases && { leases }),
     };
+  }
+
+  /** The snapshot of the members in the form that all coordinators of this state version read. */
+  storedMembership(): MembershipSnapshot {
+    const snapshot = this.current.snapshot();
+    return this.current.stateVersion < FACTS_FROM ? toReleasedSnapshot(snapshot) : snapshot;
   }
 
   /** Listeners receive the changes between the old and the new state. */
@@ -107,6 +118,7 @@ export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
   raised(stateVersion: number): void {
     this.stateVersion = stateVersion;
     this.current.raise(stateVersion);
+    if (this.current.wording !== wordingAt(this.current.stateVersion)) this.become(this.current.snapshot());
     this.logger[this.isCatchingUp ? 'debug' : 'info'](
       { stateVersion },
       `the agreed state has version ${stateVersion} from here on`,
@@ -142,7 +154,8 @@ export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
   }
 
   private replace({ atUnixMs, state }: RestoreCommand, index: number, term: number): Outcome {
-    const { snapshot, changes } = restoredAt({ index, term, atUnixMs }, state, this.current);
+    const saved = upgradeSnapshot(state, this.current.wording);
+    const { snapshot, changes } = restoredAt({ index, term, atUnixMs }, saved, this.current);
     this.become(snapshot);
     if (state.leases !== undefined) this.leases.restored(state.leases, index);
     this.emit(changes);
@@ -151,7 +164,8 @@ export class AgreedState implements StateMachine<AgreedCommand, AgreedOutcome> {
 
   /** A state saved under an older version is raised to the current one. */
   private become(snapshot: MembershipSnapshot): void {
-    this.current = new Membership(this.rules, snapshot);
+    const wording = wordingAt(Math.max(this.stateVersion, snapshot.stateVersion ?? 1));
+    this.current = new Membership(this.rules, upgradeSnapshot(snapshot, wording), { wording });
     this.current.raise(this.stateVersion);
   }
 
@@ -185,6 +199,9 @@ function viewOf(current: () => Membership): AgreedView {
     damping: (nodeId, nowUnixMs) => current().damping(nodeId, nowUnixMs),
     get rules() {
       return current().rules;
+    },
+    get wording() {
+      return current().wording;
     },
     get stateVersion() {
       return current().stateVersion;

@@ -22,7 +22,7 @@ function open(
     ...(state === undefined ? {} : { state }),
   }).cluster;
 }
-const about = { term: 1, atUnixMs: 1000, incarnation: 1, seq: 1, reason: 'test' };
+const about = { term: 1, atUnixMs: 1000, incarnation: 1, seq: 1, reason: { kind: 'text', text: 'test' } as const };
 const joins = (nodeId: string): MemberCommand => ({
   ...about,
   kind: 'join',
@@ -71,7 +71,7 @@ test('a command that does not hold yet is not even proposed, and the reason name
     const cluster = open();
     await cluster.propose(joins('a'));
     const cordon = (): ReturnType<Cluster['propose']> =>
-      cluster.propose({ kind: 'cordon', term: 1, atUnixMs: 1000, nodeId: 'a', reason: 'test' });
+      cluster.propose({ kind: 'cordon', term: 1, atUnixMs: 1000, nodeId: 'a', reason: { kind: 'text', text: 'test' } });
     expect(await cordon()).toEqual({
       kind: 'unavailable',
       code: 'refused',

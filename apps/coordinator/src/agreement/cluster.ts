@@ -16,6 +16,7 @@ import {
 } from '@muster/membership';
 import type { ProblemState } from '@muster/problems';
 import type { LogStatus, LeaderState, Proposed, ProposeOptions, ReplicatedLog } from '@muster/replicated-log';
+import { FACTS_FROM, toReleasedCommand } from '@muster/upgrade';
 import { type AgreedOutcome, type AgreedState, PROBLEMS_FROM, type ChangesListener } from './agreed-state.js';
 import type { AgreedCommand, SavedAgreement } from './commands.js';
 
@@ -86,7 +87,11 @@ export class Cluster {
     if (reason !== null && this.isBeginning)
       return Promise.resolve({ kind: 'unavailable', code: 'busy', reason: BEING_FOUNDED });
     if (reason !== null) return Promise.resolve({ kind: 'unavailable', code: 'refused', reason });
-    const propose = (): Promise<Proposed<AgreedOutcome>> => this.log.propose(command, options);
+    const revise = (drafted: AgreedCommand): AgreedCommand | null => {
+      const revised = options?.revise === undefined ? drafted : options.revise(drafted);
+      return revised && this.forTheLog(revised);
+    };
+    const propose = (): Promise<Proposed<AgreedOutcome>> => this.log.propose(command, { revise });
     return this.state.traces?.commit(command, propose) ?? propose();
   }
 
@@ -122,7 +127,7 @@ export class Cluster {
       kind: 'rules',
       term: this.leaderState().term,
       atUnixMs,
-      reason: `settings of ${nodeId}`,
+      reason: { kind: 'text', text: `settings of ${nodeId}` },
       rules: rulesIn(this.stateVersion, rules),
     });
     if (proposed.kind === 'unavailable')
@@ -140,7 +145,7 @@ export class Cluster {
   /** The state for a backup. It has no problems, mutes or holders of leases, which would be out of date. */
   saved(): SavedAgreement {
     const leases = this.leases.table.saved();
-    return { ...this.membership.snapshot(), ...(leases && { leases }) };
+    return { ...this.state.storedMembership(), ...(leases && { leases }) };
   }
 
   /** Replaces the agreed state with a saved one on all coordinators. */
@@ -159,6 +164,12 @@ export class Cluster {
 
   private get isBeginning(): boolean {
     return this.options.isBeginning?.() ?? false;
+  }
+
+  /** The command in the form that all coordinators of this state version read. */
+  private forTheLog(command: AgreedCommand): AgreedCommand {
+    if (command.kind === 'problems' || command.kind === 'leases' || command.kind === 'restore') return command;
+    return this.stateVersion < FACTS_FROM ? toReleasedCommand(command) : command;
   }
 
   private hindranceTo(command: AgreedCommand): string | null {

@@ -2,10 +2,11 @@
  * Computes the changes that result from replacing the whole state, either to catch up by snapshot or because an
  * operator restores a backup. Pure.
  */
-import type { Brake, MemberRecord } from '@muster/contracts';
+import { type Brake, type MemberRecord, sortedJsonPieces } from '@muster/contracts';
+import { reasonFields } from '@muster/explain';
 import type { Change, Member, Membership, MembershipSnapshot } from '@muster/membership';
 
-type State = Pick<Membership, 'index' | 'term' | 'forgottenIndex' | 'changesAfter' | 'all' | 'brakes'>;
+type State = Pick<Membership, 'index' | 'term' | 'forgottenIndex' | 'changesAfter' | 'all' | 'brakes' | 'wording'>;
 type Numbers = 'index' | 'term' | 'ordinal' | 'atUnixMs';
 type Unnumbered<C extends Change = Change> = C extends Change ? Omit<C, Numbers> : never;
 type AgreedTime = MembershipSnapshot['time'];
@@ -21,7 +22,7 @@ export function missedBetween(before: State, after: State): readonly Change[] {
   const changes = differences(
     before,
     { members: [...after.all()], brakes: [...after.brakes()] },
-    'it was so when this coordinator caught up',
+    reasonFields({ kind: 'caught-up' }, after.wording),
   );
   const numbered = changes.map((change): Change => {
     const member = 'member' in change ? change.member : null;
@@ -57,7 +58,7 @@ export function restoredAt(
   const differing = differences(
     before,
     { members: renumbered, brakes: before.brakes().filter(({ zone }) => braked.has(zone)) },
-    'brought back by an operator',
+    reasonFields({ kind: 'restored' }, before.wording),
   );
   const changes = differing.map((change, ordinal): Change => ({ ...change, index, term, ordinal, atUnixMs }));
   const history = {
@@ -87,7 +88,7 @@ function laterOf(a: AgreedTime, b: AgreedTime): AgreedTime {
 function differences(
   before: Pick<State, 'all' | 'brakes'>,
   after: { readonly members: readonly Member[]; readonly brakes: readonly Brake[] },
-  reason: string,
+  reason: ReturnType<typeof reasonFields>,
 ): Unnumbered[] {
   const records = new Map([...before.all()].map(({ record }) => [record.nodeId, record]));
   const changes: Unnumbered[] = [];
@@ -97,18 +98,20 @@ function differences(
     // Every change of a member moves its index.
     if (was?.index === member.index) continue;
     if (was?.incarnation === member.incarnation && was.status === member.status)
-      changes.push({ kind: 'updated', member, reason });
+      changes.push({ kind: 'updated', member, ...reason });
     else changes.push({ kind: 'transition', from: was?.status ?? null, member, silenceMs: null, failure: null });
   }
   for (const nodeId of records.keys()) changes.push({ kind: 'removed', nodeId });
   const held = new Map(before.brakes().map((brake) => [brake.zone, brake]));
   for (const brake of after.brakes)
-    if (!held.delete(brake.zone)) changes.push({ kind: 'brake', step: 'engaged', brake, reason });
-  for (const brake of held.values()) changes.push({ kind: 'brake', step: 'released', brake, reason });
+    if (!held.delete(brake.zone)) changes.push({ kind: 'brake', step: 'engaged', brake, ...reason });
+  for (const brake of held.values()) changes.push({ kind: 'brake', step: 'released', brake, ...reason });
   return changes;
 }
 
 /** Compares whole records, because an equal index may come from another cluster's log. */
 function isSame(was: MemberRecord | undefined, is: MemberRecord): boolean {
-  return was !== undefined && was.index === is.index && JSON.stringify(was) === JSON.stringify(is);
+  return was !== undefined && was.index === is.index && sortedJson(was) === sortedJson(is);
 }
+
+const sortedJson = (record: MemberRecord): string => [...sortedJsonPieces(record)].join('');

@@ -23,9 +23,9 @@ const COMPARE_MS = 1000;
 /** Commands in one entry of the log. */
 const COMMANDS_MAX = 250;
 const REASONS = {
-  register: 'registered by the file of members',
-  deregister: 'deregistered: not in the file of members',
-};
+  register: { kind: 'registered', source: 'file' },
+  deregister: { kind: 'deregistered', cause: 'file' },
+} as const;
 
 const entrySchema = registrationSchema.omit({ consul: true, removeAfterMs: true }).check(roomForAddress);
 const NAMES = ['members', ...Object.keys(entrySchema.shape), ...Object.keys(checkSchema.shape)];

@@ -3,6 +3,7 @@ import { TIMERS, type Timers } from '@muster/base';
 import { findRegistered, type Found, isListed, registeredOf, withChecks } from '@muster/checks';
 import { type ClusterRequest, invalidRegistration, type Registrar } from '@muster/cluster-api';
 import type {
+  Reason,
   RegistrationAction,
   RegistrationRequest,
   RegistrationResult,
@@ -62,11 +63,10 @@ export class Registrations implements Registrar {
     switch (action.kind) {
       case 'deregister':
         this.refuseListed(nodeId);
-        return this.propose({ kind: 'deregister', nodeId, reason: 'deregistered' });
+        return this.propose({ kind: 'deregister', nodeId, reason: { kind: 'deregistered', cause: 'request' } });
       case 'maintenance': {
-        const { isOn, reason } = action.body;
-        const text = `${isOn ? 'cordoned' : 'uncordoned'} by its maintenance mode${reason === '' ? '' : `: ${reason}`}`;
-        return this.propose({ kind: 'maintain', nodeId, isOn, reason: text });
+        const { isOn, reason: comment } = action.body;
+        return this.propose({ kind: 'maintain', nodeId, isOn, reason: { kind: 'maintenance', isOn, comment } });
       }
       case 'add-check': {
         const { add } = action.body;
@@ -76,13 +76,17 @@ export class Registrations implements Registrar {
             ? name !== add.name
             : id !== add.id && (id !== undefined || registered.checked.consul === undefined),
         );
-        return this.replace(withChecks(registered, [...kept, add]), 'a check was added');
+        return this.replace(withChecks(registered, [...kept, add]), { kind: 'checks-changed', change: 'added' });
       }
       case 'remove-check': {
         // Removing a check is always allowed, even if the registration exceeds the current limits.
         this.refuseListed(nodeId);
         const kept = registration.checks.filter((one) => one !== check);
-        return this.propose({ kind: 'register', ...withChecks(registered, kept), reason: 'a check was removed' });
+        return this.propose({
+          kind: 'register',
+          ...withChecks(registered, kept),
+          reason: { kind: 'checks-changed', change: 'removed' },
+        });
       }
     }
   }
@@ -99,13 +103,13 @@ export class Registrations implements Registrar {
       throw refused(`this coordinator keeps ${membersMax} members: raise coordinator.membersMax`);
     }
     const origin = { source: consul === undefined ? 'api' : 'consul', isAuthenticated: !this.access.isOpen };
-    return this.replace(
-      registeredOf(request, origin),
-      consul === undefined ? 'registered' : "registered by Consul's API",
-    );
+    return this.replace(registeredOf(request, origin), {
+      kind: 'registered',
+      source: consul === undefined ? 'api' : 'consul',
+    });
   }
 
-  private replace(registered: Registered, reason: string): Promise<RegistrationResult> {
+  private replace(registered: Registered, reason: Reason): Promise<RegistrationResult> {
     this.refuseListed(registered.nodeId);
     const fault = whyInadmissible(registered, this.reach);
     if (fault !== null) throw invalidRegistration(fault);

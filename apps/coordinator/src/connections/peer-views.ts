@@ -12,6 +12,7 @@ import {
   whySchema,
 } from '@muster/contracts';
 import { bearer, type ClientTls, exchange, type HttpAnswer } from '@muster/net';
+import { upgradeWhy } from '@muster/upgrade';
 import type { z } from 'zod';
 
 const ANSWER_MS_MAX = 1000;
@@ -90,8 +91,8 @@ export class PeerViews {
   }
 
   private async whyAt(url: string, nodeId: string): Promise<Why> {
-    return whySchema.parse(
-      await this.read(`${url}/cluster/members/${encodeURIComponent(nodeId)}/why`, ANSWER_BYTES_MAX),
+    return upgradeWhy(
+      whySchema.parse(await this.read(`${url}/cluster/members/${encodeURIComponent(nodeId)}/why`, ANSWER_BYTES_MAX)),
     );
   }
 

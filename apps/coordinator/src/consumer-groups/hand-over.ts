@@ -120,7 +120,13 @@ export class HandOver {
     const { cluster, timers } = this.options;
     if (cluster.stateVersion < HOLDS_FROM.note) return;
     const { term } = cluster.leaderState();
-    await cluster.propose({ kind: 'note', nodeId, term, atUnixMs: timers.nowUnixMs(), reason: removalText(groups) });
+    await cluster.propose({
+      kind: 'note',
+      nodeId,
+      term,
+      atUnixMs: timers.nowUnixMs(),
+      reason: { kind: 'text', text: removalText(groups) },
+    });
   }
 }
 

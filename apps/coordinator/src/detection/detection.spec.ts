@@ -19,7 +19,7 @@ const reap = (nodeId: string): SingleCommand => ({
   nodeId,
   incarnation: 7,
   seq: 1,
-  reason: 'old',
+  reason: { kind: 'text', text: 'old' },
 });
 const change = (nodeId: string): Change => ({ kind: 'removed', index: 1, term: 1, ordinal: 0, atUnixMs: 0, nodeId });
 

@@ -1,6 +1,5 @@
 /** Maps the coordinator's settings to the options of its observer. */
 import type { ObserverOptions } from '@muster/evidence';
-import { formatSymptom, worstSymptom } from '@muster/explain';
 import { detectorConfig } from '@muster/failure-detector';
 import { SCORE_DEFAULTS } from '@muster/health-score';
 import type { CoordinatorConfig } from '../config.js';
@@ -21,10 +20,6 @@ export function observerOptions(
     }),
     score: SCORE_DEFAULTS,
     intervalMs: heartbeat.intervalMs,
-    describeSymptom: (reading) => {
-      const symptom = worstSymptom(reading);
-      return symptom === null ? '' : formatSymptom(symptom);
-    },
     rules: {
       failureTimeoutMs: failure.timeoutMs,
       hungTimeoutMs: hung.timeoutMs,

@@ -122,7 +122,13 @@ export class Leases {
       if (!HOLDER_SLOTS.some((slot) => this.slots.admit(`${slot}/${nodeId}`, nowMs) !== null)) continue;
       // A note is an event of a member, and is logged as one. Another service must not write into a member's history.
       if (cluster.membership.member(nodeId)?.record.service === service)
-        void cluster.propose({ kind: 'note', nodeId, term, atUnixMs: timers.nowUnixMs(), reason: text });
+        void cluster.propose({
+          kind: 'note',
+          nodeId,
+          term,
+          atUnixMs: timers.nowUnixMs(),
+          reason: { kind: 'text', text },
+        });
       else logger.info({ holder: nodeId, lease: name, of: service }, `${nodeId} ${text}`);
     }
   }

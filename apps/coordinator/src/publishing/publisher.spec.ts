@@ -45,7 +45,7 @@ function publishing(
     nodeId,
     incarnation: 1,
     seq: 1,
-    reason: 'test',
+    reason: { kind: 'text', text: 'test' } as const,
   });
   const join1 = (nodeId: string): MemberCommand => ({
     ...about(nodeId),
@@ -79,7 +79,7 @@ function publishing(
       zone: 'z',
       nodeIds,
       holdMs: 60_000,
-      reason: 'all of it is silent',
+      reason: { kind: 'text', text: 'all of it is silent' },
     }) as const;
   return { bus, timers, cluster, log, publisher, failures: () => failed, join1, admit, many, brake, events };
 }
@@ -180,8 +180,8 @@ test('brakes and the orders of operators are events: the ones in no member recor
     join1('a'),
     admit('a'),
     brake(['a']),
-    { kind: 'drain', ...order, reason: 'drained by ada' },
-    { kind: 'evict', ...order, reason: 'evicted by ada' },
+    { kind: 'drain', ...order, reason: { kind: 'operator', action: 'drain', by: 'ada', comment: '' } },
+    { kind: 'evict', ...order, reason: { kind: 'operator', action: 'evict', by: 'ada', comment: '' } },
   ] as const)
     await cluster.propose(command);
   await turns(30);
@@ -215,7 +215,13 @@ test('brakes and the orders of operators are events: the ones in no member recor
       'a',
       {
         kind: 'ok',
-        value: { type: 'io.muster.member.down.v1', data: { from: 'HEALTHY', member: { reason: 'evicted by ada' } } },
+        value: {
+          type: 'io.muster.member.down.v1',
+          data: {
+            from: 'HEALTHY',
+            member: { reasonFacts: { kind: 'operator', action: 'evict', by: 'ada', comment: '' } },
+          },
+        },
       },
     ],
     ['zone/z', { kind: 'ok', value: { type: 'io.muster.brake.released.v1' } }],

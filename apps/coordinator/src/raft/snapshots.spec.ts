@@ -15,7 +15,7 @@ const SECRET = 'a secret that is long enough';
 
 function livedIn(): MembershipSnapshot {
   const membership = new Membership(membershipRules({ stabilisationMs: 1000 }));
-  const about = { term: 1, reason: 'r', nodeId: 'n1', incarnation: 1, seq: 1 };
+  const about = { term: 1, reason: { kind: 'text', text: 'r' } as const, nodeId: 'n1', incarnation: 1, seq: 1 };
   const commands: Command[] = [
     {
       ...about,
@@ -32,7 +32,15 @@ function livedIn(): MembershipSnapshot {
     },
     { ...about, kind: 'admit', atUnixMs: 1001, seq: 5 },
     { ...about, kind: 'suspect', atUnixMs: 2000, seq: 5, cause: 'silence', silenceMs: 900 },
-    { kind: 'brake', term: 1, atUnixMs: 2001, reason: 'many at once', zone: null, nodeIds: ['n1'], holdMs: 1000 },
+    {
+      kind: 'brake',
+      term: 1,
+      atUnixMs: 2001,
+      reason: { kind: 'text', text: 'many at once' },
+      zone: null,
+      nodeIds: ['n1'],
+      holdMs: 1000,
+    },
     { kind: 'published', term: 1, upToIndex: 3 },
   ];
   for (const [position, command] of commands.entries()) membership.apply({ index: position + 1, term: 1, command });

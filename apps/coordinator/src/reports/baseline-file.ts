@@ -1,6 +1,7 @@
 /** Baselines on disk: a line for each service. A file that is lost or damaged costs the learning time. */
-import { BUCKETS, serviceSchema, TARGET_LENGTH_MAX } from '@muster/contracts';
+import { BUCKETS, type Exit, exitSchema, serviceSchema, TARGET_LENGTH_MAX } from '@muster/contracts';
 import type { StoredBaselines } from '@muster/reports';
+import { readExit, writeExit } from '@muster/upgrade';
 import { z } from 'zod';
 import { JsonLinesFile } from './json-lines-file.js';
 
@@ -67,14 +68,17 @@ const jobSchema = z.object({
   isMissed: z.boolean(),
   learned: z.object({ stretches: z.array(z.tuple([unixMs, unixMs])), pausesMs: z.array(sum) }).optional(),
 });
-const failedRunsSchema = z.object({
-  count: sum,
-  firstAtUnixMs: unixMs,
-  atUnixMs: unixMs,
-  nodeId: z.string(),
-  lastWords: z.string(),
-  paging: z.string().optional(),
-});
+const failedRunsSchema = z
+  .object({
+    count: sum,
+    firstAtUnixMs: unixMs,
+    atUnixMs: unixMs,
+    nodeId: z.string(),
+    lastWords: z.string(),
+    exit: exitSchema.optional(),
+    paging: z.string().optional(),
+  })
+  .transform(({ lastWords, exit, ...runs }) => ({ ...runs, lastWords: exit ?? readExit(lastWords) }));
 const programSchema = z.object({
   name,
   isCertain: z.boolean(),
@@ -109,11 +113,16 @@ const lineSchema = z.object({
   programs: z.object({ programs: z.array(programSchema), crashedAtStart: name.optional() }).optional(),
 });
 
-const rounded = (_: string, value: unknown): unknown =>
-  typeof value === 'number' ? Math.round(100 * value) / 100 : value;
+/** Rounds numbers. Last words are also written as a sentence, without which release 2.0 would discard the file. */
+function stored(_: string, value: unknown): unknown {
+  if (typeof value === 'number') return Math.round(100 * value) / 100;
+  if (typeof value !== 'object' || value === null || !('lastWords' in value)) return value;
+  const exit = value.lastWords as Exit;
+  return { ...value, lastWords: writeExit(exit), exit };
+}
 
 export const BASELINES = new JsonLinesFile<StoredBaselines>(
   { kind: 'muster-baselines', format: 1 },
   lineSchema,
-  (one) => JSON.stringify(one, rounded),
+  (one) => JSON.stringify(one, stored),
 );

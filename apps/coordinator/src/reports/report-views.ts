@@ -56,8 +56,12 @@ export class ReportViews {
     const record = this.cluster.membership.member(why.nodeId)?.record;
     if (record === undefined) return why;
     const view = this.reports.view(this.timers.nowMs());
-    const member = withPodLastWords(record, view);
+    const member = withPodLastWords(record, view, this.cluster.membership.wording);
     const reported = reportedOf(member, view);
-    return { ...why, ...(member !== record && { reason: member.reason }), ...(reported.length > 0 && { reported }) };
+    return {
+      ...why,
+      ...(member !== record && { reason: member.reason, reasonFacts: member.reasonFacts }),
+      ...(reported.length > 0 && { reported }),
+    };
   }
 }

@@ -128,7 +128,14 @@ test.each([
   expect(text().includes('"none"')).toBe(of === 'none');
 });
 
-const about = { term: 1, atUnixMs: 1, nodeId: 'a', incarnation: 1, seq: 1, reason: 'test' };
+const about = {
+  term: 1,
+  atUnixMs: 1,
+  nodeId: 'a',
+  incarnation: 1,
+  seq: 1,
+  reason: { kind: 'text', text: 'test' } as const,
+};
 /** Turns damping off. */
 const UNDAMPED = { halfLifeMs: 1, suppress: 1e9, reuse: 1e8 };
 const flap = (): MemberCommand[] => [

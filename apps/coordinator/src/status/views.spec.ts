@@ -1,4 +1,5 @@
 import type { MemberMark, MemberRecord } from '@muster/contracts';
+import { reasonFields } from '@muster/explain';
 import type { Change } from '@muster/membership';
 import type { Cluster } from '../agreement/cluster.js';
 import { Views } from './views.js';
@@ -8,7 +9,7 @@ const record = (marks: readonly MemberMark[], nodeId = 'a'): MemberRecord => ({
   nodeId,
   incarnation: 1,
   status: 'HEALTHY',
-  reason: '3 beats in a row',
+  ...reasonFields({ kind: 'steady', beats: 3 }),
   service: 's',
   zone: 'z',
   tags: {},
@@ -27,7 +28,7 @@ const updated = (index: number, reason: string, ...marks: MemberMark[]): Change 
   term: 1,
   atUnixMs: index * 1000,
   member: record(marks),
-  reason,
+  ...reasonFields({ kind: 'text', text: reason }),
 });
 
 function whyOf(hasQuorum: boolean, forgottenIndex: number, now: readonly MemberMark[], changes: readonly Change[]) {
@@ -71,8 +72,8 @@ test('a mark is told with the latest change that brought it, not with those that
       updated(6, 'drained by eve', 'cordoned', 'draining'),
     ),
   ).toEqual([
-    { mark: 'cordoned', reason: 'cordoned by bob', atUnixMs: 5000 },
-    { mark: 'draining', reason: 'drained by eve', atUnixMs: 6000 },
+    { mark: 'cordoned', reasonFacts: { kind: 'operator', action: 'cordon', by: 'bob', comment: '' }, atUnixMs: 5000 },
+    { mark: 'draining', reasonFacts: { kind: 'operator', action: 'drain', by: 'eve', comment: '' }, atUnixMs: 6000 },
   ]);
 });
 
@@ -85,7 +86,9 @@ test('a mark whose change is forgotten is laid at the door of no other change', 
       updated(5, 'moved', 'cordoned'),
       updated(6, 'drained by eve', 'cordoned', 'draining'),
     ),
-  ).toEqual([{ mark: 'draining', reason: 'drained by eve', atUnixMs: 6000 }]);
+  ).toEqual([
+    { mark: 'draining', reasonFacts: { kind: 'operator', action: 'drain', by: 'eve', comment: '' }, atUnixMs: 6000 },
+  ]);
 });
 
 test('changes of other members and brakes say nothing about a mark', () => {
@@ -96,7 +99,7 @@ test('changes of other members and brakes say nothing about a mark', () => {
     term: 1,
     atUnixMs: 4000,
     member: record(['cordoned'], 'b'),
-    reason: 'cordoned by mallory',
+    ...reasonFields({ kind: 'operator', action: 'cordon', by: 'mallory', comment: '' }),
   };
   expect(
     marked(
@@ -106,5 +109,7 @@ test('changes of other members and brakes say nothing about a mark', () => {
       { kind: 'removed', index: 5, ordinal: 0, term: 1, atUnixMs: 5000, nodeId: 'a' },
       updated(6, 'cordoned by ada', 'cordoned'),
     ),
-  ).toEqual([{ mark: 'cordoned', reason: 'cordoned by ada', atUnixMs: 6000 }]);
+  ).toEqual([
+    { mark: 'cordoned', reasonFacts: { kind: 'operator', action: 'cordon', by: 'ada', comment: '' }, atUnixMs: 6000 },
+  ]);
 });

@@ -34,7 +34,8 @@ export interface ViewsOptions {
   readonly checker?: Pick<Checker, 'seen'>;
 }
 
-const LEADERLESS = 'leaderless: this coordinator has no contact with a majority';
+const NO_MAJORITY = { cause: 'leaderless', detail: 'this coordinator has no contact with a majority' };
+const LEADERLESS = { withheld: `${NO_MAJORITY.cause}: ${NO_MAJORITY.detail}`, withheldFacts: NO_MAJORITY };
 
 const UNKNOWN = { isUnknown: true };
 
@@ -107,6 +108,7 @@ export class Views {
     const {
       now = null,
       withheld = '',
+      withheldFacts,
       doubt = '',
       canary = null,
       doubled = null,
@@ -120,7 +122,7 @@ export class Views {
       httpUrl: record.httpUrl,
       ...(record.checked === undefined ? {} : { checks: this.options.checker?.seen(nodeId) ?? [] }),
       now,
-      withheld: this.cluster.status().hasQuorum ? withheld : LEADERLESS,
+      ...(this.cluster.status().hasQuorum ? { withheld, ...(withheldFacts && { withheldFacts }) } : LEADERLESS),
       doubt,
       canary,
       ...accountOf(membership, record, this.timers.nowUnixMs()),
@@ -165,6 +167,7 @@ export class Views {
             from: change.member.status,
             member: this.view(change.member),
             update: change.reason,
+            updateFacts: change.reasonFacts,
           });
           break;
         case 'removed':
@@ -176,7 +179,12 @@ export class Views {
             index,
             term,
             brakes: [...this.cluster.membership.brakes()],
-            news: { step: change.step, zone: change.brake.zone, reason: change.reason },
+            news: {
+              step: change.step,
+              zone: change.brake.zone,
+              reason: change.reason,
+              reasonFacts: change.reasonFacts,
+            },
           });
           break;
       }
@@ -227,6 +235,7 @@ export class Views {
       incarnation: record.incarnation,
       status: record.status,
       reason: record.reason,
+      reasonFacts: record.reasonFacts,
       service: record.service,
       zone: record.zone,
       tags: record.tags,

@@ -31,7 +31,11 @@ async function fixture(url: string, others: readonly string[] = []): Promise<Vie
     view,
     join: async (nodeId) => void members.set(nodeId, new BeatingMember(nodeId, views)),
     mark: async (nodeId, mark) =>
-      void (await view.applyAction({ nodeId, kind: mark === 'draining' ? 'drain' : 'cordon', reason: 'for a test' })),
+      void (await view.applyAction({
+        nodeId,
+        kind: mark === 'draining' ? 'drain' : 'cordon',
+        reason: { kind: 'text', text: 'for a test' },
+      })),
     fail: async (nodeId) => members.get(nodeId)?.kill(),
     cut: () => gateway.cut(),
     mend: async () => gateway.mend(),
@@ -98,10 +102,14 @@ describe('three gateways that share a backend', () => {
     for (const gateway of gateways) await shows(gateway, 'b', 'HEALTHY');
     three.cut();
     await until('it has no quorum', () => three.view.status()?.hasQuorum === false);
-    expect(await failureOf(three.view.applyAction({ nodeId: 'b', kind: 'cordon', reason: '' }))).toMatchObject({
+    expect(
+      await failureOf(three.view.applyAction({ nodeId: 'b', kind: 'cordon', reason: { kind: 'text', text: '' } })),
+    ).toMatchObject({
       message: 'cut off for a test',
     });
-    expect(await one.view.applyAction({ nodeId: 'b', kind: 'drain', reason: 'by ada' })).toMatchObject({
+    expect(
+      await one.view.applyAction({ nodeId: 'b', kind: 'drain', reason: { kind: 'text', text: 'by ada' } }),
+    ).toMatchObject({
       kind: 'changed',
     });
     a.kill();
@@ -130,7 +138,7 @@ describe('three gateways that share a backend', () => {
     const [one, two] = gateways;
     member('a', one, two);
     await shows(two, 'a', 'HEALTHY');
-    await one.view.applyAction({ nodeId: 'a', kind: 'cordon', reason: 'by ada' });
+    await one.view.applyAction({ nodeId: 'a', kind: 'cordon', reason: { kind: 'text', text: 'by ada' } });
     await until('both know', () => two.view.member('a')?.marks.join() === 'cordoned');
     await one.store.delete('members');
     await until('it is there again', async () => (await one.store.get('members')) !== undefined);

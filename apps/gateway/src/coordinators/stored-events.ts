@@ -11,6 +11,7 @@ import {
 } from '@muster/contracts';
 import type { ClientTls } from '@muster/net';
 import { AppError } from '@muster/service-host';
+import { upgradeEvent, upgradeHistory } from '@muster/upgrade';
 import { Agent } from 'undici';
 import { z } from 'zod';
 import { connectorFor } from '../connector.js';
@@ -64,7 +65,7 @@ export class StoredEvents {
     let fault = 'none is running';
     for (const base of consumersIn(status).slice(0, ATTEMPTS_MAX)) {
       try {
-        return await this.get(new URL(path, base));
+        return upgradeHistory((await this.get(new URL(path, base))) as object);
       } catch (error) {
         if (error instanceof AppError) throw error;
         fault = faultAt(base, error);
@@ -96,7 +97,7 @@ export class StoredEvents {
 
   private async page(url: URL, rest: PastQuery): Promise<PastEvents> {
     const { items, nextCursor } = answerSchema.parse(await this.get(url));
-    const sorted = items.toSorted((one, other) => indexOf(other) - indexOf(one));
+    const sorted = items.map(upgradeEvent).toSorted((one, other) => indexOf(other) - indexOf(one));
     const last = sorted.at(-1);
     if (nextCursor === null || last === undefined) return pageOf(rest, sorted, 0, '');
     // The last log entry may be incomplete.

@@ -13,6 +13,7 @@ import {
   likeliestEnvironment,
   type ServiceEnvironment,
 } from '@muster/membership';
+import { reasonFields } from '@muster/wording';
 
 /** Nobody has computed the score of a member that only gossip knows. */
 const UNKNOWN_SCORE = 50;
@@ -25,9 +26,9 @@ export function withGossip(agreed: MemberStatusView | null, rumour: Rumour, atUn
   const changed = { ...member, changedAtUnixMs: atUnixMs, next: null, healthScore: 0, healthTerms: [] };
   switch (rumour.is) {
     case 'left':
-      return { ...changed, failing: undefined, status: 'LEFT', reason: 'gossip: it said that it leaves' };
+      return { ...changed, failing: undefined, status: 'LEFT', ...reasonFields({ kind: 'gossip', news: 'leaves' }) };
     case 'failed':
-      return { ...changed, status: 'SUSPECT', reason: 'gossip: other members cannot reach it' };
+      return { ...changed, status: 'SUSPECT', ...reasonFields({ kind: 'gossip', news: 'unreachable' }) };
     case 'alive':
       if (rumour.isDraining && !member.marks.includes('draining'))
         return { ...member, marks: [...member.marks, 'draining' as const].toSorted() };
@@ -84,7 +85,7 @@ function newcomer(before: MemberStatusView | null, rumour: Rumour, atUnixMs: num
     resources,
     httpUrl,
     status: 'JOINING',
-    reason: 'gossip: it runs, and no coordinator has admitted it yet',
+    ...reasonFields({ kind: 'gossip', news: 'runs' }),
     probeUrl: null,
     marks: before?.marks.filter((mark) => mark !== 'draining') ?? [],
     changedAtUnixMs: atUnixMs,

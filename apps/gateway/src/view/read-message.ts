@@ -6,6 +6,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jsonIn } from '@muster/base';
 import { describeIssues, pulseSchema, type WatchMessage, watchMessageSchema } from '@muster/contracts';
+import { upgradeWatchMessage } from '@muster/upgrade';
 import { z } from 'zod';
 
 export type ReadMessage = WatchMessage | { readonly kind: 'unreadable'; readonly reason: string };
@@ -22,7 +23,9 @@ export function readMessage(text: string): ReadMessage {
   const json = jsonIn(text);
   if (json === undefined) return { kind: 'unreadable', reason: `not JSON: ${text.slice(0, 80)}` };
   const parsed = messageSchema.safeParse(json);
-  return parsed.success ? parsed.data : { kind: 'unreadable', reason: describeIssues(parsed.error).slice(0, 300) };
+  return parsed.success
+    ? upgradeWatchMessage(parsed.data)
+    : { kind: 'unreadable', reason: describeIssues(parsed.error).slice(0, 300) };
 }
 
 export const isLongPulse = (text: string): boolean =>

@@ -1,5 +1,6 @@
 /** The port for saving the last view, so that a cold start need not wait for a coordinator. */
 import { type ClusterStatus, clusterStatusSchema } from '@muster/contracts';
+import { upgradeStatus } from '@muster/upgrade';
 import { z } from 'zod';
 import { byName, JsonBlocks } from './json-blocks.js';
 
@@ -52,7 +53,8 @@ export const keptBeside = (place: string, format: number): string =>
 export function decodeView(text: string | null): SavedView | null {
   if (text === null) return null;
   try {
-    return savedViewSchema.parse(JSON.parse(text));
+    const view = savedViewSchema.parse(JSON.parse(text));
+    return { ...view, status: upgradeStatus(view.status) };
   } catch {
     // Written by another version, or by somebody else: as good as none.
     return null;

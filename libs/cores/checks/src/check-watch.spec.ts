@@ -58,7 +58,7 @@ test('a reading names the check and keeps the time of the first loss, until an a
   const watch = watching(member(tcp(1)));
   const after = (result: string, nowMs: number) => (answer(watch, [result], nowMs), watch.read('a', nowMs));
   after('silent', 100);
-  expect(after('stalled', 10_000)).toMatchObject({ sinceMs: 100, detail: 'the check tcp fails: is stalled' });
+  expect(after('stalled', 10_000)).toMatchObject({ sinceMs: 100, check: 'tcp', detail: 'is stalled' });
   after('passing', 20_000);
   expect(after('silent', 30_000)?.sinceMs).toBe(30_000);
 });
@@ -119,7 +119,7 @@ describe('a TTL check', () => {
     watch.report('a', 'ttl', said('passing'), 1000);
     expect(watch.start(9000, 9)).toEqual([]);
     expect([3999, 4000, 9000].map((nowMs) => watch.expire(nowMs, true))).toEqual([[], ['a'], []]);
-    expect(watch.read('a', 9000)?.detail).toBe('the check ttl fails: no report within 3 s');
+    expect(watch.read('a', 9000)).toMatchObject({ check: 'ttl', detail: 'no report within 3 s' });
     watch.report('a', 'ttl', said('passing'), 9000);
     expect(watch.read('a', 9000)?.isReady).toBe(true);
     expect(watch.seen('a', 9500)).toEqual([

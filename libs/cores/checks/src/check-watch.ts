@@ -156,7 +156,7 @@ export class CheckWatch {
     if (states.length === 0 || known.some(({ outcome }) => isAnswer(outcome))) {
       [watched.startingUntilMs, watched.unansweredSinceMs] = [-Infinity, null];
       const isReady = isComplete && known.every(({ outcome }) => isGood(outcome));
-      return { incarnation, contact: 'answers', detail: '', sinceMs: nowMs, checks, isReady };
+      return { incarnation, contact: 'answers', check: '', detail: '', sinceMs: nowMs, checks, isReady };
     }
     // An accepted connection proves that the process exists, so it outweighs a refusal at another port.
     const [found] = (['stalled', 'refused', 'silent'] as const).flatMap((contact) =>
@@ -165,10 +165,10 @@ export class CheckWatch {
     const isStarting = nowMs < watched.startingUntilMs && found?.check.ttlMs === undefined;
     const isPending = states.some(({ check, outcome }) => outcome === null && check.url !== undefined);
     if (found === undefined || isStarting || isPending)
-      return { incarnation, contact: 'unknown', detail: '', sinceMs: nowMs, checks, isReady: false };
+      return { incarnation, contact: 'unknown', check: '', detail: '', sinceMs: nowMs, checks, isReady: false };
     const sinceMs = (watched.unansweredSinceMs ??= nowMs);
-    const detail = `the check ${found.check.name} fails: ${found.outcome.detail.slice(0, DETAIL_LENGTH_MAX)}`;
-    return { incarnation, contact: found.contact, detail, sinceMs, checks, isReady: false };
+    const detail = found.outcome.detail.slice(0, DETAIL_LENGTH_MAX);
+    return { incarnation, contact: found.contact, check: found.check.name, detail, sinceMs, checks, isReady: false };
   }
 
   /** This coordinator's own results, for people and for the other coordinators. */

@@ -7,7 +7,8 @@ export interface CheckReading {
    * it is new and may still be starting. The others are as in the outcome of a check.
    */
   readonly contact: 'answers' | 'unknown' | 'refused' | 'stalled' | 'silent';
-  /** For people: which check found that, and how. */
+  /** Which check found that, and how. Both are empty if the contact is `answers` or `unknown`. */
+  readonly check: string;
   readonly detail: string;
   /** Since when it has not answered; the time of the reading if it answers. Milliseconds. */
   readonly sinceMs: number;
@@ -17,7 +18,14 @@ export interface CheckReading {
   readonly isReady: boolean;
 }
 
-export const NO_READING: CheckReading = { contact: 'unknown', detail: '', sinceMs: 0, checks: [], isReady: false };
+export const NO_READING: CheckReading = {
+  contact: 'unknown',
+  check: '',
+  detail: '',
+  sinceMs: 0,
+  checks: [],
+  isReady: false,
+};
 
 export const isGood = ({ result }: CheckOutcome): boolean => result === 'passing' || result === 'warning';
 export const isAnswer = (outcome: CheckOutcome): boolean => isGood(outcome) || outcome.result === 'failing';

@@ -119,7 +119,7 @@ test('a node of which each second beat is lost, and that no look finds, is suspe
   const world = settled({ nodes: 5 });
   wear(world, ['n1']);
   expect(until(world, 'n1', 'SUSPECT', 12_000)).toBeLessThanOrEqual(10_000);
-  expect(world.lines.join()).toContain('lost again and again');
+  expect(world.lines.join()).toContain('SUSPECT (lossy ');
   world.onTransition = ({ member }) => expect(member.nodeId).not.toBe('n1');
   world.runUntil(world.nowMs + 60_000);
 });

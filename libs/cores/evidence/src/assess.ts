@@ -2,6 +2,7 @@
  * Decides whether to trust a node's recovery, by comparing the current finding with its recent history. Returns a
  * proposal, or the reason why one is withheld, or neither if nothing needs to change.
  */
+import { formatReason } from '@muster/explain';
 import { HOLDS_FROM, isGone } from '@muster/membership';
 import { whyChecksAreVoid } from './checked.js';
 import { decide, decideMark, type Proposal } from './decide.js';
@@ -48,7 +49,7 @@ export function assess(
   if (proposal !== null) return { proposal, withheld: null };
   const whyVoid = whyChecksAreVoid(member);
   if (whyVoid !== null) {
-    const detail = `${whyVoid}: its checks count again once it is registered again`;
+    const detail = `${formatReason(whyVoid)}: its checks count again once it is registered again`;
     return { proposal, withheld: { cause: 'unconfirmed', detail, isRoutine: true } };
   }
   if (finding.kind === 'well') {

@@ -101,7 +101,13 @@ test('who was under a brake has a full deadline when it is released', () => {
   const brakes = world.membership.brakes();
   expect(brakes.length).toBeGreaterThan(0);
   for (const { zone } of brakes)
-    world.apply({ kind: 'release', term: 1, atUnixMs: world.now.unixMs, zone, reason: 'said so' });
+    world.apply({
+      kind: 'release',
+      term: 1,
+      atUnixMs: world.now.unixMs,
+      zone,
+      reason: { kind: 'text', text: 'said so' },
+    });
   for (let at = 2; at <= 6; at++) world.set(`n${at}`, 'well');
   const releasedMs = world.nowMs;
   expect(until(world, 'n1', 'DOWN', 30_000)).toBeGreaterThan(2000);

@@ -2,6 +2,7 @@
  * Brakes as the leader handles them: proposes a brake and its end, and says which verdicts have to wait for one. When a
  * brake is needed is decided in `brake-watch.ts`.
  */
+import { formatReason } from '@muster/explain';
 import type { FailureClass, Member, SingleCommand } from '@muster/membership';
 import { type BrakeRequest, BrakeWatch, type Extent } from './brake-watch.js';
 import type { Proposal } from './decide.js';
@@ -43,7 +44,7 @@ export class BrakeControl {
     const wanted = this.brakes.wanted(nodeId, zone, about, isSilent, now.ms);
     if (wanted !== null && role.isLeader) this.engage(wanted, role, now);
     if (!isVerdict) return null;
-    if (wanted !== null) return { cause: 'brake', detail: wanted.reason };
+    if (wanted !== null) return { cause: 'brake', detail: formatReason(wanted.reason) };
     const braked = membership.braked(nodeId, now.unixMs, proposal.failure);
     if (braked !== null) return { cause: 'brake', detail: `the brake of ${braked.zone ?? 'the cluster'} holds` };
     if (!this.brakes.isCovered(nodeId)) return null;
@@ -59,7 +60,7 @@ export class BrakeControl {
     const isStillAway = (member: Member): boolean => this.isStillAway(member);
     for (const { zone } of this.brakes.releasable(this.isSilentAt(now.ms), isStillAway, now.ms)) {
       if (this.proposals.isBrakePending(zone)) continue;
-      const reason = 'most of those that it protected are back';
+      const reason = { kind: 'most-back' } as const;
       this.proposals.add({ kind: 'release', term, atUnixMs: now.unixMs, zone, reason });
     }
   }

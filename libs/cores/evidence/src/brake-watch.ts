@@ -1,5 +1,5 @@
 /** Decides when a brake is needed and when it may end. Caches the count of silent members for `CENSUS_MS`. */
-import type { Brake } from '@muster/contracts';
+import type { Brake, Reason } from '@muster/contracts';
 import type { Member } from '@muster/membership';
 import type { AgreedView } from './rules.js';
 import { areTooManySilent, type Census, census, mayRelease, whereToBrake } from './census.js';
@@ -8,7 +8,7 @@ import { CENSUS_MS } from './policy.js';
 export interface BrakeRequest {
   readonly zone: string | null;
   readonly nodeIds: readonly string[];
-  readonly reason: string;
+  readonly reason: Reason;
 }
 
 /**
@@ -59,7 +59,7 @@ export class BrakeWatch {
     return {
       zone: where.zone,
       nodeIds: silent,
-      reason: `${silent.length} of ${all} members of ${where.zone === null ? 'the cluster' : where.zone} are silent at once`,
+      reason: { kind: 'mass-silence', silent: silent.length, members: all, zone: where.zone },
     };
   }
 

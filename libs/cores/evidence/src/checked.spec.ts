@@ -27,7 +27,13 @@ function cluster(count = 1, more: object = {}): { world: World; names: string[] 
   for (const nodeId of names) {
     const request = registrationSchema.parse({ nodeId, service: 'web', address: `http://${nodeId}`, ...more });
     const registered = registeredOf(request, { source: 'api', isAuthenticated: false });
-    world.apply({ kind: 'register', term: 1, atUnixMs: world.now.unixMs, reason: 'registered', ...registered });
+    world.apply({
+      kind: 'register',
+      term: 1,
+      atUnixMs: world.now.unixMs,
+      reason: { kind: 'registered', source: 'api' },
+      ...registered,
+    });
     read(world, nodeId, passing);
   }
   world.runUntil(world.nowMs + 2000);
@@ -95,7 +101,13 @@ describe('another service at its address', () => {
   function register(world: World, nodeId: string, service: string): void {
     const request = registrationSchema.parse({ nodeId, service, address: 'http://web-1' });
     const registered = registeredOf(request, { source: 'api', isAuthenticated: false });
-    world.apply({ kind: 'register', term: 1, atUnixMs: world.now.unixMs, reason: 'registered', ...registered });
+    world.apply({
+      kind: 'register',
+      term: 1,
+      atUnixMs: world.now.unixMs,
+      reason: { kind: 'registered', source: 'api' },
+      ...registered,
+    });
     read(world, nodeId, passing);
   }
 

@@ -3,7 +3,7 @@
  * for both. The rules that follow, from marks to brakes and damping, are those of all members.
  */
 import { type CheckReading, isUnanswered } from '@muster/checks';
-import type { Vitals } from '@muster/contracts';
+import type { Reason, Vitals } from '@muster/contracts';
 import { isCheckedByUrl, type Member } from '@muster/membership';
 import type { NodeFacts } from './node-facts.js';
 import type { ObserverRules } from './rules.js';
@@ -33,7 +33,7 @@ export function observationOfChecks(node: NodeFacts, reading: CheckReading, nowM
 
 /** A full listen queue looks like a lost host, so neither is DOWN before `failure.timeoutMs`. */
 export function findingOfChecks(
-  { contact, detail }: CheckReading,
+  { contact, check: name, detail }: CheckReading,
   observation: Observation,
   rules: ObserverRules,
 ): Finding {
@@ -51,19 +51,29 @@ export function findingOfChecks(
         withheld: { cause: 'unconfirmed', detail: 'it has not answered a check yet', isRoutine: true },
       };
     case 'refused':
-      return { kind: 'crashed', observers: [], reason: `process is gone: ${detail}` };
+      return { kind: 'crashed', observers: [], reason: { kind: 'check-unanswered', result: contact, name, detail } };
     case 'stalled':
-      return { kind: 'stalled', observers: [], reason: `process does not run: ${detail}`, withheld };
+      return {
+        kind: 'stalled',
+        observers: [],
+        reason: { kind: 'check-unanswered', result: contact, name, detail },
+        withheld,
+      };
     case 'silent':
-      return { kind: 'silent', observers: [], reason: detail, withheld };
+      return {
+        kind: 'silent',
+        observers: [],
+        reason: { kind: 'check-unanswered', result: contact, name, detail },
+        withheld,
+      };
   }
 }
 
 /** Why the member's checks prove nothing, as another service answers them; null if they count. */
-export function whyChecksAreVoid(member: Member | undefined): string | null {
+export function whyChecksAreVoid(member: Member | undefined): Reason | null {
   const taker = member?.record.addressTakenBy;
   if (member === undefined || taker === undefined || !isCheckedByUrl(member)) return null;
-  return `its address now belongs to ${taker}, a member of another service`;
+  return { kind: 'checks-void', takenBy: taker };
 }
 
 /** Whether it has been DOWN for as long as its registration allows. */

@@ -18,9 +18,10 @@ test('a member that no gateway can connect to is DEGRADED with the reason within
   const { world, reports } = withGateways(1);
   reports(1, 'n1');
   expect(until(world, 'n1', 'DEGRADED', 5000)).toBeLessThan(2500);
-  expect(world.membership.member('n1')?.record.reason).toBe(
-    'n5 cannot connect to http://10.0.0.1:8082: its name leads to no address',
-  );
+  expect(world.membership.member('n1')?.record.reasonFacts).toEqual({
+    kind: 'failing',
+    fault: { kind: 'unreached', by: ['n5'], url: 'http://10.0.0.1:8082', why: 'no-name' },
+  });
   const why = world.observer.why('n1', world.now);
   expect(why?.now).toMatchObject({ class: 'overloaded', unreachedBy: [{ by: 'n5', why: 'no-name' }] });
   expect(world.observer.pulse('n1', world.nowMs)?.healthTerms).toContainEqual({ name: 'served', value: 0, weight: 0 });

@@ -4,7 +4,7 @@
  * They say how well the member can be used, and not whether it exists, because a gateway may be cut off itself. They are
  * held against the member if half of the gateways agree; otherwise they are only shown.
  */
-import type { Beat, Unreached } from '@muster/contracts';
+import type { Beat, FaultDetail, Unreached } from '@muster/contracts';
 import { REPORTING_SHARE, REPORTS_SHOWN_MAX } from './policy.js';
 
 export interface UnreachedBy {
@@ -47,17 +47,8 @@ export class ConnectionReports {
 export const isHeldAgainst = (by: readonly UnreachedBy[], peers: number): boolean =>
   by.length > 0 && by.length >= REPORTING_SHARE * peers;
 
-const LABELS: Readonly<Record<Unreached['why'], string>> = {
-  'no-name': 'its name leads to no address',
-  refused: 'nobody listens there',
-  timeout: 'nobody answers there',
-  unreachable: 'no way leads there',
-};
-
-/** The reason, for an operator. */
-export function describeReports(by: readonly UnreachedBy[], httpUrl: string | null): string {
+/** The reports as the detail of a mark; null if there are none. */
+export function unreachedFault(by: readonly UnreachedBy[], url: string | null): FaultDetail | null {
   const [first] = by;
-  if (first === undefined) return '';
-  const names = by.slice(0, 3).map((it) => it.by);
-  return `${names.join(', ')} cannot connect to ${httpUrl ?? 'it'}: ${LABELS[first.why]}`;
+  return first === undefined ? null : { kind: 'unreached', by: by.slice(0, 3).map((it) => it.by), url, why: first.why };
 }

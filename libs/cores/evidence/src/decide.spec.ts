@@ -17,12 +17,26 @@ interface Case {
 const overdue = { stage: 'overdue', silenceMs: 3100, phi: 8.2, isBeatLate: true } as const;
 const silent = { stage: 'silent', silenceMs: 12_000, phi: 300, isBeatLate: true } as const;
 const wait = { cause: 'unconfirmed', detail: 'too early' } as const;
-const missing: Finding = { kind: 'silent', reason: 'no heartbeat', observers: ['self'], withheld: wait };
+const missing: Finding = {
+  kind: 'silent',
+  reason: { kind: 'text', text: 'no heartbeat' },
+  observers: ['self'],
+  withheld: wait,
+};
 const lost: Finding = { ...missing, withheld: null };
-const stopped: Finding = { kind: 'stalled', reason: 'does not run', observers: ['self'], withheld: wait };
+const stopped: Finding = {
+  kind: 'stalled',
+  reason: { kind: 'text', text: 'does not run' },
+  observers: ['self'],
+  withheld: wait,
+};
 const hung: Finding = { ...stopped, withheld: null };
-const lossy: Finding = { kind: 'lossy', reason: 'loses beats', observers: [], withheld: wait };
-const crashed: Finding = { kind: 'crashed', reason: 'process is gone', observers: ['self'] };
+const lossy: Finding = { kind: 'lossy', reason: { kind: 'text', text: 'loses beats' }, observers: [], withheld: wait };
+const crashed: Finding = {
+  kind: 'crashed',
+  reason: { kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 },
+  observers: ['self'],
+};
 const unsure: Finding = { kind: 'unsure', withheld: { cause: 'blind', detail: 'we do not hear' } };
 
 const cases: readonly Case[] = [
@@ -314,5 +328,5 @@ test('after a failure beats alone do not admit: the period counts as well', () =
     decide({ member, observation: observation({ joiningBeats, joiningMs }), finding: WELL, isBelieved: true });
   expect(after(20, 29_999)).toBeNull();
   expect(after(2, 30_000)).toBeNull();
-  expect(after(20, 30_000)).toMatchObject({ kind: 'admit', reason: 'stable for 30.0 s' });
+  expect(after(20, 30_000)).toMatchObject({ kind: 'admit', reason: { kind: 'stable', forMs: 30000 } });
 });

@@ -2,6 +2,8 @@
  * What to propose about one node, given its observation, the finding and the agreed state; null if nothing. There is
  * one command per node at a time; the next one follows when this one is applied.
  */
+import type { Reason } from '@muster/contracts';
+import { reasonOf } from '@muster/explain';
 import {
   type FailureClass,
   type Fault,
@@ -16,19 +18,19 @@ import { STEADY_JOINING_MS, UNMARK_BEATS } from './policy.js';
 import type { Finding, Observation } from './observation.js';
 
 export type Proposal =
-  | { readonly kind: 'join' | 'describe'; readonly profile: Profile; readonly reason: string }
-  | { readonly kind: 'admit' | 'clear' | 'leave' | 'left'; readonly reason: string }
+  | { readonly kind: 'join' | 'describe'; readonly profile: Profile; readonly reason: Reason }
+  | { readonly kind: 'admit' | 'clear' | 'leave' | 'left'; readonly reason: Reason }
   /** About the process that the observed one has replaced. */
-  | { readonly kind: 'left'; readonly incarnation: number; readonly seq: number; readonly reason: string }
-  | { readonly kind: 'grade'; readonly to: 'HEALTHY' | 'DEGRADED'; readonly reason: string }
-  | { readonly kind: 'mark'; readonly failing: Fault | null; readonly reason: string }
+  | { readonly kind: 'left'; readonly incarnation: number; readonly seq: number; readonly reason: Reason }
+  | { readonly kind: 'grade'; readonly to: 'HEALTHY' | 'DEGRADED'; readonly reason: Reason }
+  | { readonly kind: 'mark'; readonly failing: Fault | null; readonly reason: Reason }
   | (Grounds & { readonly kind: 'suspect'; readonly cause: SuspectCause })
   | (Grounds & { readonly kind: 'down'; readonly failure: FailureClass });
 
 interface Grounds {
   readonly silenceMs: number;
   readonly eventLoopBlockedMs?: number;
-  readonly reason: string;
+  readonly reason: Reason;
 }
 
 /** Everything on which the decision rests. */
@@ -40,17 +42,19 @@ export interface Case {
   readonly isBelieved: boolean;
 }
 
-const KILLED = 'killed after it ignored a request to stop';
+const KILLED: Reason = { kind: 'killed' };
 
 export function decide({ member, observation, finding, isBelieved }: Case): Proposal | null {
   if (member === undefined)
-    return observation.state === 'running' && observation.seq > 0 ? join(observation, 'first beat') : null;
+    return observation.state === 'running' && observation.seq > 0
+      ? join(observation, { kind: 'first-heartbeat' })
+      : null;
   const { record } = member;
   if (observation.incarnation < record.incarnation) return null;
   if (observation.incarnation > record.incarnation) return newerIncarnation(member, observation);
   switch (observation.state) {
     case 'left':
-      return record.status === 'LEFT' ? null : { kind: 'left', reason: 'left' };
+      return record.status === 'LEFT' ? null : { kind: 'left', reason: { kind: 'left' } };
     case 'leaving':
       return leaving(member, observation, finding);
     case 'running':
@@ -65,33 +69,33 @@ export function decideMark({ member, observation, finding }: Omit<Case, 'isBelie
   const { fault = null } = observation;
   if (incarnation !== observation.incarnation || isGone(status) || status === 'LEAVING') return null;
   if (isSameFault(failing, fault)) return null;
-  if (fault !== null) return { kind: 'mark', failing: fault, reason: fault.detail };
-  const reason = observation.isChecked && failing?.cause === 'check' ? 'it passes its checks' : 'it does its job again';
+  if (fault !== null) return { kind: 'mark', failing: fault, reason: { kind: 'failing', fault: fault.detailFacts } };
+  const reason: Reason = { kind: observation.isChecked && failing?.cause === 'check' ? 'checks-pass' : 'recovered' };
   return observation.joiningBeats < UNMARK_BEATS ? null : { kind: 'mark', failing: null, reason };
 }
 
 function newerIncarnation({ record, seq }: Member, observation: Observation): Proposal | null {
   // The process has already ended, and never was a member.
   if (observation.state !== 'running' && isGone(record.status)) return null;
-  if (isGone(record.status)) return join(observation, `back after ${record.status}`);
-  const { incarnation } = record;
+  const { incarnation, status } = record;
+  if (isGone(status)) return join(observation, { kind: 'returned', after: status });
   if (observation.killedIncarnation === incarnation) return { kind: 'left', incarnation, seq, reason: KILLED };
   return join(
     observation,
-    record.status === 'LEAVING' ? 'restarted' : `restarted without a word while ${record.status}`,
+    status === 'LEAVING' ? { kind: 'restarted' } : { kind: 'restarted-unannounced', was: status },
   );
 }
 
 function leaving({ record }: Member, observation: Observation, finding: Finding): Proposal | null {
   if (isGone(record.status)) return null;
-  if (record.status !== 'LEAVING') return { kind: 'leave', reason: 'announced that it leaves' };
-  return finding.kind === 'crashed' ? { kind: 'left', reason: 'leaving, then gone' } : departed(observation, finding);
+  if (record.status !== 'LEAVING') return { kind: 'leave', reason: { kind: 'leaving' } };
+  return finding.kind === 'crashed' ? { kind: 'left', reason: { kind: 'shut-down' } } : departed(observation, finding);
 }
 
 function running(member: Member, observation: Observation, finding: Finding, isBelieved: boolean): Proposal | null {
   const { record } = member;
   if (record.status === 'DOWN') {
-    const reason = observation.isChecked ? 'back after DOWN' : 'beats again after it was taken for dead';
+    const reason: Reason = observation.isChecked ? { kind: 'returned', after: 'DOWN' } : { kind: 'refuted' };
     return isBack(member, observation, finding) && isBelieved ? join(observation, reason) : null;
   }
   if (record.status === 'LEFT') return null;
@@ -133,8 +137,8 @@ function failing(
   { silenceMs }: Observation,
   finding: Extract<Finding, { kind: 'stalled' | 'silent' }>,
 ): Proposal | null {
-  const { reason, eventLoopBlockedMs } = finding;
-  const grounds = { silenceMs, reason, ...(eventLoopBlockedMs !== undefined && { eventLoopBlockedMs }) };
+  const { reason } = finding;
+  const grounds = { silenceMs, reason, ...(reason.kind === 'blocked' && { eventLoopBlockedMs: reason.forMs }) };
   // A joining member gets no requests anyway, and is not admitted while it stands still.
   if (record.status === 'JOINING' && finding.kind === 'stalled' && finding.withheld !== null) return null;
   if (record.status !== 'SUSPECT')
@@ -150,7 +154,7 @@ function well(member: Member, observation: Observation, isBelieved: boolean): Pr
     return null;
   if (record.status === 'SUSPECT') return isBelieved ? cleared(member, observation) : null;
   if (!isSameProfile(record, observation.profile))
-    return { kind: 'describe', profile: observation.profile, reason: record.reason };
+    return { kind: 'describe', profile: observation.profile, reason: reasonOf(record) };
   if (record.status === 'JOINING') return isBelieved ? admission(member, observation) : null;
   return record.status === observation.grade
     ? null
@@ -158,9 +162,9 @@ function well(member: Member, observation: Observation, isBelieved: boolean): Pr
         kind: 'grade',
         to: observation.grade,
         reason:
-          observation.grade === 'DEGRADED' && observation.unserved !== ''
-            ? observation.unserved
-            : `health score ${observation.score}`,
+          observation.grade === 'DEGRADED' && observation.unserved !== null
+            ? { kind: 'failing', fault: observation.unserved }
+            : { kind: 'score', score: observation.score },
       };
 }
 
@@ -169,31 +173,27 @@ function well(member: Member, observation: Observation, isBelieved: boolean): Pr
  * but that proves nothing.
  */
 function cleared(member: Member, observation: Observation): Proposal | null {
-  if (observation.isAnsweringOnly) return { kind: 'clear', reason: 'answers probes' };
-  const reason = observation.isChecked ? 'answers its checks again' : 'beats again';
+  if (observation.isAnsweringOnly) return { kind: 'clear', reason: { kind: 'responsive', to: 'probes' } };
+  const reason: Reason = { kind: 'responsive', to: observation.isChecked ? 'checks' : 'heartbeats' };
   return observation.seq > member.seq ? { kind: 'clear', reason } : null;
 }
 
 function admission({ admission: due }: Member, observation: Observation): Proposal | null {
   if (observation.joiningBeats < due.beats || observation.joiningMs < due.periodMs) return null;
-  if (observation.isChecked) return { kind: 'admit', reason: 'ready for requests' };
+  if (observation.isChecked) return { kind: 'admit', reason: { kind: 'ready' } };
   return {
     kind: 'admit',
-    reason: due.periodMs > 0 ? `stable for ${seconds(due.periodMs)}` : `${due.beats} beats in a row`,
+    reason: due.periodMs > 0 ? { kind: 'stable', forMs: due.periodMs } : { kind: 'steady', beats: due.beats },
   };
 }
 
 /** A member that announced its end needs no proof that it is gone, only silence that we would have noticed. */
 function departed(observation: Observation, finding: Finding): Proposal | null {
   return finding.kind === 'silent' || finding.kind === 'stalled'
-    ? { kind: 'left', reason: `leaving, then silent for ${seconds(observation.silenceMs)}` }
+    ? { kind: 'left', reason: { kind: 'shut-down', silenceMs: Math.round(observation.silenceMs) } }
     : null;
 }
 
-function join(observation: Observation, reason: string): Proposal {
+function join(observation: Observation, reason: Reason): Proposal {
   return { kind: 'join', profile: observation.profile, reason };
-}
-
-function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
 }

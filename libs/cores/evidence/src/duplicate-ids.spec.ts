@@ -1,5 +1,6 @@
 /** Two processes under one node id: when that is proven, who hears of it, and what is no proof. */
 import type { Beat } from '@muster/contracts';
+import { formatReason } from '@muster/explain';
 import { beatOf } from '../testing/fixtures.js';
 import { settled } from '../testing/settled.js';
 import type { World } from '../testing/world.js';
@@ -35,10 +36,12 @@ const notesOf = (world: World): string[] =>
 test('two processes that beat under one node id are told once, and agreed on as an update with both addresses', () => {
   const world = withBoth({}, {});
   world.runUntil(world.nowMs + 15_000);
-  const detail =
-    'two processes beat under this node id, at http://10.0.0.1:8082 and http://10.0.0.2:8082: give each its own node.id';
+  const [older, newer] = ['http://10.0.0.1:8082', 'http://10.0.0.2:8082'];
+  const detail = formatReason({ kind: 'duplicate-id', older, newer });
   expect(notesOf(world)).toEqual([detail]);
-  expect(world.commits.flat().filter((line) => line.includes('two processes'))).toEqual([`n1 updated (${detail})`]);
+  expect(world.commits.flat().filter((line) => line.includes('duplicate-id'))).toEqual([
+    `n1 updated (duplicate-id older=${older} newer=${newer})`,
+  ]);
   expect(world.observer.why('n1', world.now)?.doubled).toMatchObject({
     older: OLDER,
     newer: NEWER,

@@ -4,7 +4,8 @@
  * later heartbeat of the old one was also sent later, which is proof. The count outlives both processes, because an old
  * process may overlap several newer ones. Decides nothing about membership.
  */
-import type { Beat } from '@muster/contracts';
+import type { Beat, ReasonOf } from '@muster/contracts';
+import { formatAddresses, formatReason } from '@muster/explain';
 import type { Now } from './input.js';
 import type { NodeFacts } from './node-facts.js';
 import {
@@ -98,7 +99,7 @@ export class DuplicateIds {
       newer,
       seenUnixMs: last.unixMs,
       isLive: silenceMs < Math.max(DUPLICATE_LIVE_INTERVALS * intervalMs, DUPLICATE_LIVE_MS_MIN),
-      detail: `two processes beat under this node id, at ${addressesOf(older, newer)}: give each its own node.id`,
+      detail: formatReason(duplicateReason(kept)),
     };
   }
 
@@ -106,7 +107,7 @@ export class DuplicateIds {
   listLive(nowMs: number): Record<string, string> {
     const live = [...this.kept.keys()].flatMap((nodeId) => {
       const duplicate = this.get(nodeId, nowMs);
-      return duplicate?.isLive ? [[nodeId, addressesOf(duplicate.older, duplicate.newer)] as const] : [];
+      return duplicate?.isLive ? [[nodeId, formatAddresses(duplicateReason(duplicate))] as const] : [];
     });
     return Object.fromEntries(live);
   }
@@ -129,10 +130,10 @@ function isReceivedThere({ partition, isOnBus, directAtMs }: Newer, by: number |
 const processOf = ({ incarnation, httpUrl, probeUrl }: Process): Process => ({ incarnation, httpUrl, probeUrl });
 
 /** Processes with a common HTTP port, such as the workers of a cluster, differ by their probe ports. */
-function addressesOf(older: Process, newer: Process): string {
+export function duplicateReason({ older, newer }: Pick<DuplicateId, 'older' | 'newer'>): ReasonOf<'duplicate-id'> {
   const isShared = older.httpUrl === newer.httpUrl;
   const addressOf = ({ httpUrl, probeUrl, incarnation }: Process): string =>
     ((isShared ? probeUrl : httpUrl) ?? `an unknown address (incarnation ${incarnation})`).slice(0, ADDRESS_LENGTH_MAX);
-  const shared = isShared && older.httpUrl !== null ? ` (both ${older.httpUrl.slice(0, ADDRESS_LENGTH_MAX)})` : '';
-  return `${addressOf(older)} and ${addressOf(newer)}${shared}`;
+  const sharedUrl = isShared ? older.httpUrl?.slice(0, ADDRESS_LENGTH_MAX) : undefined;
+  return { kind: 'duplicate-id', older: addressOf(older), newer: addressOf(newer), ...(sharedUrl && { sharedUrl }) };
 }

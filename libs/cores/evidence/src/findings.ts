@@ -109,7 +109,7 @@ function evidenceAbout(
     wouldReceive,
     doubt:
       facts.reception.doubtAbout(node, nowMs) ||
-      (isLaneInDoubt ? 'its lane is unreliable, and no probe has failed' : ''),
+      (isLaneInDoubt ? 'its direct connection is unreliable, and no probe has failed' : ''),
     isSilentAlone: () => facts.majority.isSilentAlone(node, nowMs),
     noContactMs: nowMs - node.aliveAtMs,
     mainLoopStallMs: mainLoopStallMs(node, nowMs),
@@ -153,7 +153,7 @@ function lossyPath(node: NodeFacts, facts: KnownFacts, nowMs: number): Finding |
   return {
     kind: 'lossy',
     observers: [],
-    reason: `its beats are lost again and again, and ${answeredOf(node.probeHistory)} probes were answered`,
+    reason: { kind: 'lossy', probes: node.probeHistory.count, answered: answeredOf(node.probeHistory) },
     withheld: { cause: 'unconfirmed', detail: 'it is still running', isRoutine: true },
   };
 }

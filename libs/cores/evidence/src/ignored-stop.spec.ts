@@ -2,7 +2,7 @@
 import { settled } from '../testing/settled.js';
 import type { World } from '../testing/world.js';
 
-const KILLED = 'n1 HEALTHY -> LEFT (killed after it ignored a request to stop)';
+const KILLED = 'n1 HEALTHY -> LEFT (killed)';
 
 /** Only one heartbeat of `n1` says so: those of a blocked event loop do not. */
 function afterIgnoredStop(): World {
@@ -51,7 +51,7 @@ test.each(ENDS)('after last words, it has failed when %s', (_, end) => {
 
 test('the kill of its successor, or of another member, is a crash', () => {
   const world = afterIgnoredStop();
-  expect(changesAfter(world, () => world.restart('n1'))[1]).toBe('n1 LEFT -> JOINING (back after LEFT)');
+  expect(changesAfter(world, () => world.restart('n1'))[1]).toBe('n1 LEFT -> JOINING (returned after=LEFT)');
   changesAfter(world, () => ['n1', 'n2'].forEach((nodeId) => world.set(nodeId, 'killed')));
   expect([world.status('n1'), world.status('n2')]).toEqual(['DOWN', 'DOWN']);
 });
@@ -60,7 +60,5 @@ test('a lost link makes it DOWN, so that it can return', () => {
   const world = afterIgnoredStop();
   changesAfter(world, () => world.set('n1', 'gone'));
   expect(world.status('n1')).toBe('DOWN');
-  expect(changesAfter(world, () => world.set('n1', 'well'))).toContain(
-    'n1 DOWN -> JOINING (beats again after it was taken for dead)',
-  );
+  expect(changesAfter(world, () => world.set('n1', 'well'))).toContain('n1 DOWN -> JOINING (refuted)');
 });

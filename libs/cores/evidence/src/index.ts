@@ -1,6 +1,6 @@
 export { BrakeWatch } from './brake-watch.js';
 export { decide, type Proposal } from './decide.js';
-export { DuplicateIds } from './duplicate-ids.js';
+export { DuplicateIds, duplicateReason } from './duplicate-ids.js';
 export { type Effect, type Note } from './effect.js';
 export { failuresToSpread, type Survey, toSurvey } from './gossip-evidence.js';
 export { type Lane, type Now, type ObserverInput } from './input.js';
@@ -20,7 +20,7 @@ export {
   type Settlement,
   type Submission,
 } from './observer-runner.js';
-export { faultOf, isSameFault } from './fault.js';
+export { faultIn, faultOf, isSameFault } from './fault.js';
 export { ResultHistory } from './result-history.js';
 export { OutlierEjection } from './outlier-ejection.js';
 export type { Backlog } from './backlog.js';

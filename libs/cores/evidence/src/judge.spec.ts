@@ -432,7 +432,6 @@ test('a verdict says in words what it rests on', () => {
   expect(judge(evidence, rules, NOW)).toEqual({
     kind: 'crashed',
     observers: ['self', 'b'],
-    reason:
-      'process is gone: its lane was closed, connection refused, as self, b saw, no heartbeat for 0.3 s (phi 0.0)',
+    reason: { kind: 'crashed', seenBy: ['self', 'b'], hasHungUp: true, silenceMs: 300, phi: 0 },
   });
 });

@@ -4,6 +4,7 @@
  * A refused connection proves a crash. An accepted connection proves that the process exists. Silence has to be
  * confirmed by others. The agreed state, brakes and damping play no part here.
  */
+import type { Reason, ReasonOf } from '@muster/contracts';
 import type { Opinion, KnownInvestigation } from './investigation.js';
 import { BEAT_UNDERWAY_MS, OPINION_MS_MAX, OWN_SILENT_PROBES, REFUSALS_OF_ONE, NO_CONTACT_MS_MAX } from './policy.js';
 import { AWAITED, type Finding, type Observation, WELL } from './observation.js';
@@ -90,11 +91,11 @@ function crash(evidence: Evidence, investigation: KnownInvestigation, nowMs: num
   const isProven =
     refusers.length >= 2 ? investigation.laneClosedAtMs !== null || observation.isBeatLate : isRepeated && isMissing;
   if (!isProven) return null;
-  const lane = investigation.laneClosedAtMs === null ? '' : 'its lane was closed, ';
+  const hasHungUp = investigation.laneClosedAtMs !== null;
   return {
     kind: 'crashed',
     observers: refusers,
-    reason: `process is gone: ${lane}connection refused, as ${names(refusers)} saw, ${formatSilence(observation)}`,
+    reason: { kind: 'crashed', hasHungUp, ...silenceSeenBy(refusers, observation) },
   };
 }
 
@@ -118,7 +119,7 @@ function vanished(evidence: Evidence, investigation: KnownInvestigation, nowMs: 
   return {
     kind: 'silent',
     observers: seen,
-    reason: `${formatSilence(observation)}, its host closed its lane, no answer to ${names(seen)}`,
+    reason: { kind: 'silent', hasHungUp: true, ...silenceSeenBy(seen, observation) },
     withheld: isConfirmed
       ? null
       : { cause: 'unconfirmed', detail: 'its next heartbeat may still come', isRoutine: true },
@@ -136,12 +137,11 @@ function isCutOff({ investigation, stallMs }: Evidence, { failureTimeoutMs }: Ju
 }
 
 function frozen(mainLoopStallMs: number, { hungTimeoutMs }: JudgeRules): Finding {
-  const detail = `its main loop may stand still for ${seconds(hungTimeoutMs)}`;
+  const detail = `its event loop may be blocked for up to ${seconds(hungTimeoutMs)}`;
   return {
     kind: 'stalled',
     observers: [],
-    eventLoopBlockedMs: Math.floor(mainLoopStallMs),
-    reason: `its main loop has not moved for ${seconds(mainLoopStallMs)}`,
+    reason: { kind: 'blocked', forMs: Math.floor(mainLoopStallMs) },
     withheld: mainLoopStallMs >= hungTimeoutMs ? null : { cause: 'unconfirmed', detail, isRoutine: true },
   };
 }
@@ -155,7 +155,7 @@ function stopped(
   return {
     kind: 'stalled',
     observers: accepted,
-    reason: `process does not run: connection accepted and not answered, as ${names(accepted)} saw, ${formatSilence(observation)}`,
+    reason: { kind: 'stalled', ...silenceSeenBy(accepted, observation) },
     withheld: stallMs >= failureTimeoutMs ? null : { cause: 'unconfirmed', detail, isRoutine: true },
   };
 }
@@ -170,7 +170,7 @@ function silent(evidence: Evidence, { failureTimeoutMs }: JudgeRules, nowMs: num
   const others = fresh.filter(([by, opinion]) => opinion.result !== 'silent' || evidence.isTrusted(by));
   const agreeing = others.filter(([, opinion]) => opinion.result === 'silent').map(([by]) => by);
   const seen = own?.result === 'silent' ? [ownId, ...agreeing] : agreeing;
-  const reason = `${formatSilence(observation)}${seen.length === 0 ? '' : `, no answer to ${names(seen)}`}`;
+  const reason: Reason = { kind: 'silent', hasHungUp: false, ...silenceSeenBy(seen, observation) };
   const finding = { kind: 'silent', observers: seen, reason } as const;
   if (nowMs < evidence.suspectedAtMs + evidence.confirmMs) {
     const detail = `a suspicion must last for ${seconds(evidence.confirmMs)}`;
@@ -232,13 +232,14 @@ function observers(
   return found;
 }
 
-function formatSilence({ silenceMs, phi }: Observation): string {
-  return `no heartbeat for ${seconds(silenceMs)} (phi ${phi.toFixed(1)})`;
-}
-
-function names(nodeIds: readonly string[]): string {
-  return nodeIds.slice(0, 3).join(', ');
-}
+const silenceSeenBy = (
+  nodeIds: readonly string[],
+  { silenceMs, phi }: Observation,
+): Pick<ReasonOf<'silent'>, 'seenBy' | 'silenceMs' | 'phi'> => ({
+  seenBy: nodeIds.slice(0, 3),
+  silenceMs: Math.round(silenceMs),
+  phi: Number(phi.toFixed(1)),
+});
 
 function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(1)} s`;

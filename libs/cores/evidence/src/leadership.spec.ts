@@ -89,7 +89,7 @@ test('without any address nobody can look: silence is SUSPECT at the deadline, a
 test('a thousand members that are only known from the log, none of which beats, are suspected under a brake, and none is removed', () => {
   const members = 1000;
   const membership = new Membership(membershipRules({ stabilisationMs: 30_000 }));
-  const report = { term: 1, atUnixMs: T0, reason: 'test' };
+  const report = { term: 1, atUnixMs: T0, reason: { kind: 'text', text: 'test' } as const };
   for (let at = 1; at <= members; at++) {
     const about = { ...report, nodeId: `n${at}`, incarnation: 1, seq: 5 };
     membership.apply({

@@ -3,7 +3,7 @@
  * heartbeat writes to it. All others may only read it.
  */
 import type { CheckReading } from '@muster/checks';
-import type { Beat, MemberRecord, Vitals } from '@muster/contracts';
+import type { Beat, FaultDetail, MemberRecord, Vitals } from '@muster/contracts';
 import type { HealthTracker } from '@muster/health-score';
 import type { Fault, Profile } from '@muster/membership';
 import type { UnreachedBy } from './connection-reports.js';
@@ -55,9 +55,9 @@ export interface NodeFacts {
   readonly lastFindingAtMs: number;
   /** A stall counts from here at the earliest: a brake ended, or another coordinator had a later heartbeat. */
   readonly stallCountsFromMs: number;
-  /** Which gateways cannot connect to it, and the reason if that is held against it; empty otherwise. */
+  /** Which gateways cannot connect to it, and the reason if that is held against it. */
   readonly unreachedBy: readonly UnreachedBy[];
-  readonly unserved: string;
+  readonly unserved: FaultDetail | null;
   /** Why the node is failing, as of its last heartbeat; null if it is not. */
   readonly fault: Fault | null;
   /** When it was suspected, while it is; Infinity otherwise. */

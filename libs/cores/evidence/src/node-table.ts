@@ -21,6 +21,7 @@ import {
 } from './beat-history.js';
 import { observationOfChecks, vitalsOf } from './checked.js';
 import { isRelayed } from './entry-points.js';
+import { faultIn } from './fault.js';
 import type { Now } from './input.js';
 import { isExcusable } from './last-contact.js';
 import type { NewestBeat } from './newest-beats.js';
@@ -80,7 +81,7 @@ export class NodeTable {
     const waitedMs = Math.min(Math.max(0, now.unixMs - record.changedAtUnixMs), member.admission.periodMs);
     const node = this.begin(record, stateOf(status), status === 'DEGRADED' ? 'DEGRADED' : 'HEALTHY', now);
     node.seq = member.seq;
-    node.fault = record.failing ?? null;
+    node.fault = record.failing === undefined ? null : faultIn(record.failing);
     node.lastBeatUnixMs = record.changedAtUnixMs;
     node.joiningSinceMs = now.ms - waitedMs;
     if (status === 'SUSPECT') node.suspectedAtMs = now.ms;
@@ -411,7 +412,7 @@ export class NodeTable {
       lastFindingAtMs: now.ms,
       stallCountsFromMs: -Infinity,
       unreachedBy: [],
-      unserved: '',
+      unserved: null,
       results: null,
       fault: null,
       suspectedAtMs: Infinity,

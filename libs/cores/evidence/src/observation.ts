@@ -1,5 +1,5 @@
 /** One observer's view of one node at one moment, and the finding that follows from it. */
-import type { Beat } from '@muster/contracts';
+import type { Beat, FaultDetail, Reason } from '@muster/contracts';
 import type { Stage } from '@muster/failure-detector';
 import type { Fault, Profile } from '@muster/membership';
 
@@ -24,8 +24,8 @@ export interface Observation {
   readonly steadyMs: number;
   readonly grade: 'HEALTHY' | 'DEGRADED';
   readonly score: number;
-  /** Why gateways cannot connect to it, if that is held against it; empty otherwise. */
-  readonly unserved: string;
+  /** Why gateways cannot connect to it, if that is held against it; null otherwise. */
+  readonly unserved: FaultDetail | null;
   /** Why the node is failing. Null or absent if it is not. */
   readonly fault?: Fault | null;
   /** It answers probes although its heartbeats are missing. */
@@ -45,20 +45,18 @@ export type Finding =
   | { readonly kind: 'well' }
   /** The node looks unhealthy, but this coordinator may not judge it. */
   | { readonly kind: 'unsure'; readonly withheld: Withheld }
-  | { readonly kind: 'crashed'; readonly reason: string; readonly observers: readonly string[] }
+  | { readonly kind: 'crashed'; readonly reason: Reason; readonly observers: readonly string[] }
   /** It exists, and the path to it loses nearly everything. That alone never makes it DOWN. */
   | {
       readonly kind: 'lossy';
-      readonly reason: string;
+      readonly reason: Reason;
       readonly observers: readonly string[];
       readonly withheld: Withheld;
     }
   | {
       readonly kind: 'stalled' | 'silent';
-      readonly reason: string;
+      readonly reason: Reason;
       readonly observers: readonly string[];
-      /** How long its event loop has been blocked, if the finding rests on its agent's report. Milliseconds. */
-      readonly eventLoopBlockedMs?: number;
       /** Why it is not declared DOWN yet; null if it may be. */
       readonly withheld: Withheld | null;
     };

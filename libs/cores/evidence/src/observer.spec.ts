@@ -66,7 +66,10 @@ test('beats that are lost while probes are answered degrade a member, and never 
   world.set('n1', 'cut');
   world.runUntil(world.nowMs + 120_000);
   expect(world.status('n1')).toBe('DEGRADED');
-  expect(world.membership.member('n1')?.record.reason).toMatch(/^health score \d+(\.\d)?: heartbeat$/);
+  expect(world.membership.member('n1')?.record.reasonFacts).toMatchObject({
+    kind: 'score',
+    symptom: { kind: 'heartbeat' },
+  });
   expect(world.commits.flat().join()).not.toContain('DOWN');
   world.set('n1', 'well');
   expect(until(world, 'n1', 'HEALTHY', 5000)).toBeLessThanOrEqual(5000);

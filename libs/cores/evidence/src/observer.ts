@@ -13,6 +13,7 @@ import { BrakeControl } from './brake-control.js';
 import { isExpired } from './checked.js';
 import { waitsForMoreCrashes } from './crash-batch.js';
 import type { Proposal } from './decide.js';
+import { duplicateReason } from './duplicate-ids.js';
 import type { Effect, Note } from './effect.js';
 import type { EntryPointOutage } from './entry-points.js';
 import { Facts, type Unobserved } from './facts.js';
@@ -254,7 +255,7 @@ export class Observer {
     const isMember = record !== undefined && record.incarnation === node.incarnation && !isGone(record.status);
     if (this.role.isLeader && isMember)
       this.proposals.add(
-        this.command(node, { kind: 'describe', profile: node.profile, reason: duplicate.detail }, now),
+        this.command(node, { kind: 'describe', profile: node.profile, reason: duplicateReason(duplicate) }, now),
       );
   }
 
@@ -297,7 +298,7 @@ export class Observer {
       if (!this.isAsAgreed(node)) this.consider(node, now);
       const isFree = !this.proposals.isPending(nodeId) && !this.proposals.isDrafted(nodeId);
       if (!this.role.isLeader || !isFree || !isExpired(member, now.unixMs)) continue;
-      const reason = 'deregistered: DOWN for as long as its registration allows';
+      const reason = { kind: 'deregistered', cause: 'expiry' } as const;
       this.proposals.add({ kind: 'deregister', nodeId, reason, term: this.role.term, atUnixMs: now.unixMs });
     }
   }
@@ -421,9 +422,9 @@ export class Observer {
 
   private command(node: NodeFacts, proposal: Proposal, now: Now): SingleCommand {
     const { nodeId, incarnation, seq } = node;
-    const isByScore = proposal.kind === 'grade' && proposal.to === 'DEGRADED' && node.unserved === '';
+    const isByScore = proposal.kind === 'grade' && proposal.to === 'DEGRADED' && proposal.reason.kind === 'score';
     const reason = isByScore
-      ? `${proposal.reason}${weaknessOf(node, this.facts.nodes.pulse(nodeId, now.ms), this.options)}`
+      ? { ...proposal.reason, ...weaknessOf(node, this.facts.nodes.pulse(nodeId, now.ms)) }
       : proposal.reason;
     return { nodeId, incarnation, seq, ...proposal, reason, term: this.role.term, atUnixMs: now.unixMs };
   }

@@ -253,8 +253,7 @@ export const REPORTS_SHOWN_MAX = 16;
 export const PROBES_SHOWN_MAX = 16;
 export const PHI_POINTS = 16;
 export const VERDICTS_MAX = 4096;
-/** Parts of a reason; the agreed state takes 512 characters in all. Characters. */
-export const WEAKNESS_LENGTH_MAX = 400;
+/** An address in a reason, which has 512 characters in all. Characters. */
 export const ADDRESS_LENGTH_MAX = 120;
 
 // ---- Whether a member does its job ----
@@ -287,7 +286,5 @@ export const SERVICE_SUMS_MS = 1000;
  * A coordinator that has received fewer heartbeats of a member may lack the evidence for its mark, and keeps it. Count.
  */
 export const UNMARK_BEATS = 3;
-/** Limit of the record format. Characters. */
-export const FAULT_DETAIL_LENGTH_MAX = 512;
 /** A heartbeat that arrives so soon after a lane was closed may have been sent before. Milliseconds. */
 export const BEAT_UNDERWAY_MS = 200;

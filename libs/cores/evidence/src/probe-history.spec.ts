@@ -68,6 +68,6 @@ test('a node that always answered need not prove its recovery', () => {
   expect(isRecoveryUnproven(NO_PROBES, 0, nowMs)).toBe(false);
 });
 
-test('for people: how many of the last were answered', () => {
-  expect(answeredOf(play('1..1').probeResults)).toBe('2 of 4');
+test('it counts how many of the last were answered', () => {
+  expect(answeredOf(play('1..1').probeResults)).toBe(2);
 });

@@ -62,8 +62,8 @@ export function isRecoveryUnproven(
 }
 
 /** For people: `2 of 12`. */
-export function answeredOf({ answered, count }: ProbeHistory): string {
-  return `${bitsOf(answered)} of ${count}`;
+export function answeredOf({ answered }: ProbeHistory): number {
+  return bitsOf(answered);
 }
 
 function bitsOf(bits: number): number {

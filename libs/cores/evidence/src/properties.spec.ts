@@ -165,7 +165,7 @@ test('a newer beat vetoes every verdict that is on its way', () => {
           if (
             (command.kind !== 'suspect' && command.kind !== 'down') ||
             count++ % (every + 1) !== 0 ||
-            command.reason.includes('main loop')
+            command.reason.kind === 'blocked'
           )
             continue;
           const node = world.node(command.nodeId);

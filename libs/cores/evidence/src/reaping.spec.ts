@@ -16,12 +16,20 @@ test('who was replaced under another name is forgotten after ten minutes, by its
   world.runUntil(world.nowMs + 3 * MINUTE_MS);
   expect(world.membership.member('n1')).toBeUndefined();
   const reported = world.membership.changesAfter(0, 1000).filter((change) => change.kind === 'updated');
-  expect(reported).toMatchObject([{ reason: 'forgotten: DOWN, and producer has 3 HEALTHY members without it' }]);
+  expect(reported).toMatchObject([
+    { reasonFacts: { kind: 'superseded', status: 'DOWN', service: 'producer', healthy: 3 } },
+  ]);
 });
 
 test('who was declared dead and still beats is kept, however long ago that was', () => {
   const world = settled({ nodes: 3 });
-  world.apply({ kind: 'evict', nodeId: 'n1', term: 1, atUnixMs: world.now.unixMs, reason: 'harmful' });
+  world.apply({
+    kind: 'evict',
+    nodeId: 'n1',
+    term: 1,
+    atUnixMs: world.now.unixMs,
+    reason: { kind: 'text', text: 'harmful' },
+  });
   world.set('n2', 'killed');
   expect(until(world, 'n2', 'DOWN', 5000)).toBeLessThan(2000);
   world.clockErrorMs = DAY_MS + MINUTE_MS;
@@ -36,7 +44,13 @@ test('a beat of a forgotten process that was still under way is no new member; o
   expect(until(world, 'n1', 'DOWN', 5000)).toBeLessThan(2000);
   const seen: string[] = [];
   world.onTransition = ({ member }) => void seen.push(`${member.nodeId} ${member.status}`);
-  world.apply({ kind: 'forget', nodeId: 'n1', term: 1, atUnixMs: world.now.unixMs, reason: 'gone for good' });
+  world.apply({
+    kind: 'forget',
+    nodeId: 'n1',
+    term: 1,
+    atUnixMs: world.now.unixMs,
+    reason: { kind: 'text', text: 'gone for good' },
+  });
   expect(world.status('n1')).toBe('unknown');
   for (let count = 0; count < 2; count++) {
     world.speak(world.node('n1'));

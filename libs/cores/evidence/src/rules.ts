@@ -1,5 +1,4 @@
 /** The settings of an observer. */
-import type { Pulse } from '@muster/contracts';
 import type { DetectorConfig } from '@muster/failure-detector';
 import type { ScoreConfig } from '@muster/health-score';
 import type { Membership } from '@muster/membership';
@@ -30,6 +29,7 @@ export type AgreedView = Pick<
   | 'damping'
   | 'rules'
   | 'stateVersion'
+  | 'wording'
 >;
 
 export interface ObserverOptions {
@@ -43,7 +43,5 @@ export interface ObserverOptions {
   readonly intervalMs: number;
   /** Partition that will carry the heartbeats of a node; null if unknown, which is the default. */
   readonly partitionOf?: ((nodeId: string) => number | null) | undefined;
-  /** Why a member has a low score, as text that is stored with the change. Default: only the score is stored. */
-  readonly describeSymptom?: ((reading: Pick<Pulse, 'healthTerms' | 'vitals'>) => string) | undefined;
   readonly rules: ObserverRules;
 }

@@ -14,7 +14,7 @@ test('a gap between steps counts only beyond what is normal, and then in full', 
 test('before the first proof we are blind, and say so', () => {
   const doubt = new SelfCheck(options, 0);
   expect(doubt.isBlind(0, 1)).toBe(true);
-  expect(doubt.reason(1)).toContain('no beat has reached this coordinator through the bus yet');
+  expect(doubt.reason(1)).toContain('no heartbeat has reached this coordinator through the bus yet');
   expect(doubt.proven(0, 800)).toBe(800);
   expect(doubt.reason(900)).toBe('');
 });
@@ -26,7 +26,7 @@ test('a partition is blind by itself, and the end of that says how long it was',
   expect(doubt.proven(0, 3500)).toBe(0);
   expect([doubt.isBlind(0, 3501), doubt.isBlind(1, 3501)]).toEqual([false, true]);
   expect(doubt.reason(4000)).toBe(
-    'no beat has reached this coordinator through heartbeat partition 1 for 3.0 s, not even its own: it judges nobody there by silence',
+    'no heartbeat has reached this coordinator through heartbeat partition 1 for 3.0 s, not even its own: it marks no member there down for that',
   );
   expect([doubt.reason(4000, 0), doubt.reason(4000, 1), doubt.reason(4000, 2)]).toEqual(['', doubt.reason(4000), '']);
   expect(doubt.proven(1, 7000)).toBe(6000);

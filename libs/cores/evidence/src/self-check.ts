@@ -136,7 +136,7 @@ export class SelfCheck {
   /** Why silence is no evidence now, for people; empty if it is. `partition`: for that one only. */
   reason(nowMs: number, partition?: number): string {
     if (this.partitions.size === 0)
-      return 'no beat has reached this coordinator through the bus yet: it judges nobody by silence';
+      return 'no heartbeat has reached this coordinator through the bus yet: it marks no member down for that';
     // Fast path: this runs for every unhealthy node, and its partition is rarely blind.
     if (partition !== undefined && !(this.partitions.has(partition) && this.isBlind(partition, nowMs))) return '';
     const blind = [...this.partitions.keys()].filter(
@@ -148,7 +148,7 @@ export class SelfCheck {
       partition === undefined && blind.length === this.partitions.size
         ? 'any heartbeat partition'
         : `heartbeat partition ${blind.toSorted((a, b) => a - b).join(', ')}`;
-    return `no beat has reached this coordinator through ${which} for ${(sinceMs / 1000).toFixed(1)} s, not even its own: it judges nobody there by silence`;
+    return `no heartbeat has reached this coordinator through ${which} for ${(sinceMs / 1000).toFixed(1)} s, not even its own: it marks no member there down for that`;
   }
 
   private at(partition: number): Partition {

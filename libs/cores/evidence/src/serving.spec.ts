@@ -56,7 +56,7 @@ test('a critical check takes the member out with the next heartbeat, and brings 
   expect(until(world, 'n1', 'DEGRADED', 3000)).toBeLessThan(1100);
   expect(markOf(world, 'n1')).toMatchObject({
     cause: 'check',
-    detail: 'it fails the check database: refused',
+    detailFacts: { kind: 'check', name: 'database', detail: 'refused' },
     isOut: true,
     isTotal: true,
   });
@@ -98,7 +98,7 @@ test('why gives the present figure of a stuck consumer, and the log gets no entr
   checks(world, 'n1', { name: 'consumes:orders', ok: false, detail: 'no progress for 61 s' });
   world.runUntil(world.nowMs + 2000);
   expect(world.observer.why('n1', world.now)?.failing).toMatchObject({
-    detail: 'a consumer is stuck: no progress for 61 s',
+    detailFacts: { kind: 'stuck', detail: 'no progress for 61 s' },
     isTotal: true,
     isOut: false,
   });
@@ -112,7 +112,14 @@ test('a member that fails a third of its requests is named with its figures, and
   expect([world.status('n1'), marked(world)]).toEqual(['DEGRADED', ['n1']]);
   serve(world, 40, (nodeId) => [80, nodeId === 'n1' ? 25 : 0]);
   expect(world.observer.why('n1', world.now)?.failing).toMatchObject({
-    detail: 'it answered 31% of 2,400 requests with 500 in the last 30 s; the other three 0%',
+    detailFacts: {
+      kind: 'errors',
+      share: 0.3125,
+      count: 2400,
+      status: 500,
+      windowMs: 30000,
+      peers: { members: 3, share: 0 },
+    },
     isTotal: false,
     isOut: false,
   });
@@ -144,13 +151,13 @@ test('a few failures change nothing, even if they are all that a member did', ()
 });
 
 test.each([
-  ['errors', 'it answered 100% of 8 requests with 503 in the last 2 s; the other three 0%'],
-  ['slow', 'it needs 400 ms for an answer; the other three 5 ms'],
-] as const)('the report of a gateway about %s names a member that counts nothing itself', (why, detail) => {
+  ['errors', { share: 1, count: 8, status: 503, windowMs: 2000, peers: { members: 3, share: 0 } }],
+  ['slow', { latencyMs: 400, peers: { members: 3, latencyMs: 5 } }],
+] as const)('the report of a gateway about %s names a member that counts nothing itself', (why, detailFacts) => {
   const world = cluster();
   say(world, 'n5', { faulted: [report({ why })] });
   expect(until(world, 'n1', 'DEGRADED', 5000)).toBeLessThan(2100);
-  expect(markOf(world, 'n1')).toMatchObject({ cause: why, detail, isOut: false });
+  expect(markOf(world, 'n1')).toMatchObject({ cause: why, detailFacts, isOut: false });
   say(world, 'n5', { faulted: [] });
   until(world, 'n1', 'HEALTHY', 5000);
   expect(marked(world)).toEqual([]);
@@ -195,7 +202,14 @@ test('memory close to its limit is said before the process is killed', () => {
 test('after a restart of the coordinator, a member that answers probes has time to find it again', () => {
   const world = cluster();
   const { term } = world.membership;
-  const about = { nodeId: 'n9', incarnation: 1, seq: 1, term, atUnixMs: world.now.unixMs, reason: '' };
+  const about = {
+    nodeId: 'n9',
+    incarnation: 1,
+    seq: 1,
+    term,
+    atUnixMs: world.now.unixMs,
+    reason: { kind: 'text', text: '' } as const,
+  };
   // Known from the agreed state alone, as all members are after a restart.
   world.add('n9', 9).mode = 'cut';
   world.apply({ kind: 'join', ...about, profile });
@@ -210,8 +224,16 @@ test.each([
 ])('after a restart of the coordinator, a failing member that %s', (_, failed, seconds, isMarked) => {
   const world = cluster();
   const { term } = world.membership;
-  const about = { nodeId: 'n9', incarnation: 1, seq: 1, term, atUnixMs: world.now.unixMs, reason: '' };
-  const failing = { cause: 'errors', detail: 'it returned 500', isTotal: true, isOut: false };
+  const about = {
+    nodeId: 'n9',
+    incarnation: 1,
+    seq: 1,
+    term,
+    atUnixMs: world.now.unixMs,
+    reason: { kind: 'text', text: '' } as const,
+  };
+  const detailFacts = { kind: 'errors', share: 1, count: 9, status: 500, windowMs: 1000 } as const;
+  const failing = { cause: 'errors', detailFacts, isTotal: true, isOut: false };
   world.add('n9', 9);
   world.apply({ kind: 'join', ...about, profile });
   world.apply({ kind: 'admit', ...about });

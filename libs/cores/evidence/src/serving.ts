@@ -1,8 +1,8 @@
 /** Collects the evidence on whether members do their job: their results, and the reports of gateways. `fault.ts` judges it. */
 import type { Beat, Faulted, Vitals } from '@muster/contracts';
 import { findOwnService, type Profile } from '@muster/membership';
-import { ConnectionReports, describeReports, isHeldAgainst, type UnreachedBy } from './connection-reports.js';
-import { faultOf, type Peers } from './fault.js';
+import { ConnectionReports, isHeldAgainst, type UnreachedBy, unreachedFault } from './connection-reports.js';
+import { faultIn, faultOf, type Peers } from './fault.js';
 import type { WritableFacts } from './node-facts.js';
 import type { NodeTable } from './node-table.js';
 import { REPORTS_SHOWN_MAX, RESULTS_KEPT_MS, SERVICE_SUMS_MS } from './policy.js';
@@ -56,7 +56,7 @@ export class Serving {
     const isReporter = ({ service }: Profile): boolean => reporters.has(service);
     const counts = by.length > 0 && isHeldAgainst(by, this.countInService(isReporter));
     node.unreachedBy = by;
-    node.unserved = counts ? describeReports(by, node.profile.httpUrl) : '';
+    node.unserved = counts ? unreachedFault(by, node.profile.httpUrl) : null;
     node.health.readServed(!counts);
   }
 
@@ -66,18 +66,18 @@ export class Serving {
     // A coordinator that has just started has no results yet, which is no recovery.
     const agreed = node.results?.isUndecided ? this.membership.member(node.nodeId)?.record : undefined;
     const inherited =
-      agreed?.incarnation === node.incarnation && agreed.failing?.cause === 'errors' ? agreed.failing : null;
+      agreed?.incarnation === node.incarnation && agreed.failing?.cause === 'errors' ? faultIn(agreed.failing) : null;
     // Fast path for nearly every heartbeat.
-    if (episode === null && reports === null && node.unserved === '' && checks.every(({ ok }) => ok)) {
+    if (episode === null && reports === null && node.unserved === null && checks.every(({ ok }) => ok)) {
       node.fault = inherited;
       return;
     }
-    const gateways = reports === null && node.unserved === '' ? 0 : this.countInService(isGateway);
+    const gateways = reports === null && node.unserved === null ? 0 : this.countInService(isGateway);
     const unreaching = node.unreachedBy.filter((it) => isGateway(this.profileOf(it))).length;
     node.fault =
       faultOf({
         checks,
-        unreached: unreaching > 0 && unreaching >= Math.min(gateways, REPORTS_SHOWN_MAX) ? node.unserved : '',
+        unreached: unreaching > 0 && unreaching >= Math.min(gateways, REPORTS_SHOWN_MAX) ? node.unserved : null,
         episode,
         own: node.results?.within(RESULTS_KEPT_MS) ?? null,
         peers: () => this.peersOf(node, nowMs),

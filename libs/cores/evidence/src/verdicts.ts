@@ -68,7 +68,7 @@ export class Verdicts {
         status,
         index: change.index,
         atUnixMs: command.atUnixMs,
-        reason: command.reason,
+        reasonFacts: command.reason,
         observers: [...shown.observers],
         evidence: { ...shown.evidence, class: classOf(command) },
       });

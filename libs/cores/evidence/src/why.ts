@@ -1,5 +1,6 @@
 /** Explains to people why a member is in its state: what is agreed, what this coordinator sees, and what it waits for. */
-import type { Evidence as ShownEvidence, EvidenceClass, Why } from '@muster/contracts';
+import type { Evidence as ShownEvidence, EvidenceClass, Reason, Why } from '@muster/contracts';
+import { faultFields, reasonFields, type Wording } from '@muster/explain';
 import { isGone, type Member, recordFactsOf } from '@muster/membership';
 import { doubtAboutEntry } from './entry-points.js';
 import { findingOf, hasHungUp, mainLoopStallMs } from './findings.js';
@@ -10,7 +11,7 @@ import { PHI_POINTS } from './policy.js';
 import type { ObserverOptions } from './rules.js';
 import type { Finding, Observation, Withheld } from './observation.js';
 
-export type Verdict = NonNullable<Why['lastVerdict']>;
+export type Verdict = Omit<NonNullable<Why['lastVerdict']>, 'reason'> & { readonly reasonFacts: Reason };
 
 type Options = Pick<ObserverOptions, 'nodeId' | 'rules' | 'membership'>;
 
@@ -37,11 +38,14 @@ export function whyOf(
   const canaryAgeMs =
     node === undefined || node.partition < 0 ? null : reception.selfCheck.canaryAgeMs(node.partition, now.ms);
   const damping = membership.damping(nodeId, now.unixMs);
+  const { wording } = membership;
+  const lastVerdict = isChecked ? null : own.lastVerdict;
   return {
     ...recordFactsOf(member.record),
-    ...presentMark(member, nodes.get(nodeId)),
+    ...presentMark(member, nodes.get(nodeId), wording),
     now: node === undefined ? null : shownOf(node, facts, options, now).evidence,
     withheld: own.withheld === undefined ? '' : `${own.withheld.cause}: ${own.withheld.detail}`,
+    ...(own.withheld && { withheldFacts: { cause: own.withheld.cause, detail: own.withheld.detail } }),
     doubt: isChecked
       ? ''
       : node === undefined
@@ -60,7 +64,7 @@ export function whyOf(
     },
     brake: membership.brakes().find((it) => it.nodeIds.includes(nodeId))?.reason ?? '',
     doubled: facts.duplicateIds.get(nodeId, now.ms),
-    lastVerdict: isChecked ? null : own.lastVerdict,
+    lastVerdict: lastVerdict && { ...lastVerdict, ...reasonFields(lastVerdict.reasonFacts, wording) },
   };
 }
 
@@ -75,9 +79,13 @@ function isUnjudged(node: NodeFacts, facts: KnownFacts, options: Options, nowMs:
 }
 
 /** The agreed mark with the present figures. */
-function presentMark({ record: { failing } }: Member, node: NodeFacts | undefined): Pick<Why, 'failing'> {
+function presentMark(
+  { record: { failing } }: Member,
+  node: NodeFacts | undefined,
+  wording: Wording,
+): Pick<Why, 'failing'> {
   return failing !== undefined && node?.fault?.cause === failing.cause
-    ? { failing: { ...failing, detail: node.fault.detail } }
+    ? { failing: { ...failing, ...faultFields(node.fault.detailFacts, wording) } }
     : {};
 }
 

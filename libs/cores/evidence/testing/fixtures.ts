@@ -54,7 +54,7 @@ export function observation(more: Partial<Observation> = {}): Observation {
     steadyMs: 0,
     grade: 'HEALTHY',
     score: 100,
-    unserved: '',
+    unserved: null,
     isAnsweringOnly: false,
     ...more,
   };

@@ -29,7 +29,14 @@ export function restarted(
     },
     { ms: 0, unixMs: T0 },
   );
-  const about = { term: 1, atUnixMs: T0, reason: 'test', nodeId: 'n1', incarnation: 1, seq: 5 };
+  const about = {
+    term: 1,
+    atUnixMs: T0,
+    reason: { kind: 'text', text: 'test' } as const,
+    nodeId: 'n1',
+    incarnation: 1,
+    seq: 5,
+  };
   membership.apply({ index: 1, term: 1, command: { kind: 'join', ...about, profile: itsProfile } });
   membership.apply({ index: 2, term: 1, command: { kind: 'admit', ...about } });
   return { observer, membership };

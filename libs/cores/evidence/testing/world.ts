@@ -128,7 +128,6 @@ export class World {
         detector: detectorConfig({ phiThreshold: 8, failureTimeoutMs }),
         score: SCORE_DEFAULTS,
         intervalMs: ownIntervalMs,
-        describeSymptom: ({ healthTerms }) => healthTerms.toSorted((a, b) => a.value - b.value)[0]?.name ?? '',
         rules: { failureTimeoutMs, hungTimeoutMs, brakeFraction, brakeHoldMs: 60_000, probeTimeLimitMs: 500 },
       },
       this.now,
@@ -348,14 +347,13 @@ export class World {
       if (change.kind === 'transition') {
         const { from, failure, member } = change;
         const became = failure === null ? member.status : `${member.status} ${failure}`;
-        output.push(`${member.nodeId} ${from ?? 'unknown'} -> ${became} (${member.reason})`);
+        output.push(`${member.nodeId} ${from ?? 'unknown'} -> ${became} (${traceOf(member.reasonFacts)})`);
       }
       if (change.kind === 'brake')
         output.push(
-          `brake ${change.step} of ${change.brake.zone ?? 'the cluster'} for ${change.brake.nodeIds.join(' ')} (${change.reason})`,
+          `brake ${change.step} of ${change.brake.zone ?? 'the cluster'} for ${change.brake.nodeIds.join(' ')} (${traceOf(change.reasonFacts)})`,
         );
-      if (change.kind === 'updated')
-        output.push(`${change.member.nodeId} updated${change.reason === '' ? '' : ` (${change.reason})`}`);
+      if (change.kind === 'updated') output.push(`${change.member.nodeId} updated (${traceOf(change.reasonFacts)})`);
     }
     for (const text of output) this.line(text);
     if (output.length > 0) this.commits.push(output);
@@ -448,4 +446,10 @@ export class World {
 
 function where(partition: number | null): string {
   return partition === null ? 'all' : `partition ${partition}`;
+}
+
+/** The facts of a reason on one line, such as `steady beats=3`, so that no episode depends on a sentence. */
+function traceOf({ kind, ...facts }: Partial<Record<string, unknown>> = {}): string {
+  const pairs = Object.entries(facts).map(([name, value]) => `${name}=${JSON.stringify(value).replaceAll('"', '')}`);
+  return [kind, ...pairs].join(' ');
 }

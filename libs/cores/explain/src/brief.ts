@@ -1,17 +1,32 @@
 /** A member in a list: the label of its state, and one sentence that says why. */
-import type { Failing, MemberMark, MemberStatus, MemberStatusView } from '@muster/contracts';
-import { asSentence, formatSeconds, plain, withStop } from '@muster/wording';
-import { type Cause, causeOf, KILLED_AFTER_STOP } from './cause.js';
+import type { Failing, FaultDetail, MemberStatus, MemberStatusView, Reason, Symptom } from '@muster/contracts';
+import {
+  asSentence,
+  exitOf,
+  faultDetailOf,
+  formatExit,
+  formatFault,
+  formatReason,
+  formatSeconds,
+  formatVerdict,
+  formatWeakness,
+  hasOldFigures,
+  isConsumerCheck,
+  plain,
+  reasonOf,
+  stuckFaultOf,
+  type Weakness,
+  withStop,
+} from '@muster/wording';
+import { causeOf } from './cause.js';
 import { exclusionSentence } from './exclusions.js';
-import { lastWordsIn } from './last-words.js';
-import { markSentence } from './marks.js';
-import { rewordStored } from './stored-text.js';
-import { isConsumerCheck, type Readings, formatSymptom, STUCK, type Symptom, worstSymptom } from './symptom.js';
+import { type Marked, markSentence } from './marks.js';
+import { type Readings, worstSymptom, worstWeakness } from './symptom.js';
 
 /** What a list knows of a member. What older coordinators and slim streams leave out may be missing. */
 export interface Listed
   extends
-    Pick<MemberStatusView, 'status' | 'reason' | 'changedAtUnixMs'>,
+    Pick<MemberStatusView, 'status' | 'reason' | 'reasonFacts' | 'changedAtUnixMs'>,
     Partial<Pick<MemberStatusView, 'marks' | 'failing' | 'httpUrl' | 'isUnknown' | 'excluded'>>,
     Readings {
   /** Present for a checked member, which sends no heartbeats. */
@@ -19,7 +34,7 @@ export interface Listed
   /** What it becomes if nothing changes, and when. */
   readonly next?: { readonly status: MemberStatus; readonly atUnixMs: number } | null | undefined;
   /** Who set each mark, and why. */
-  readonly marked?: readonly { readonly mark: MemberMark; readonly reason: string }[] | undefined;
+  readonly marked?: Marked | undefined;
 }
 
 export const STATES = [
@@ -72,9 +87,9 @@ const isRunning = (status: MemberStatus): boolean =>
 
 /** A summary of the member's state, in one sentence or two short ones. */
 export function briefly(member: Listed, nowUnixMs: number): string {
-  const state = stateOf(member);
+  const [state, reason] = [stateOf(member), reasonOf(member)];
   if (member.failing !== undefined && isRunning(member.status) && state !== 'out of rotation' && state !== 'unknown')
-    return `${failingSentence(presentMark(member.failing, member))}${routingOf(member)}`;
+    return `${faultSentence(presentFault(member.failing, member))}${routingOf(member)}`;
   switch (state) {
     case 'healthy':
       return member.checked === undefined ? 'Its heartbeats arrive on time.' : 'Its checks pass.';
@@ -83,15 +98,15 @@ export function briefly(member: Listed, nowUnixMs: number): string {
     case 'unknown':
       return 'The coordinator has no recent heartbeat from it, and is lagging too much to tell whether it is down. Routing is unchanged.';
     case 'suspected':
-      return suspected(causeOf(member.reason), member, nowUnixMs);
+      return suspected(reason, member, nowUnixMs);
     case 'down':
-      return down(member.reason);
+      return down(reason);
     case 'joining':
-      return `${arrival(member.reason)} ${admission(member, nowUnixMs)}`;
+      return `${arrival(reason)} ${admission(member, nowUnixMs)}`;
     case 'leaving':
       return 'It is shutting down: it finishes its work and gets no new requests.';
     case 'left':
-      if (KILLED_AFTER_STOP.test(member.reason)) return 'It ignored a request to stop, and was killed.';
+      if (reason.kind === 'killed') return 'It ignored a request to stop, and was killed.';
       return member.checked === undefined ? 'It shut down cleanly.' : 'It was deregistered.';
     case 'out of rotation':
       return heldBack(member);
@@ -99,26 +114,23 @@ export function briefly(member: Listed, nowUnixMs: number): string {
 }
 
 /** The mark has the figures of the time at which it was set. The member's readings have the present ones. */
-function presentMark(failing: Failing, { vitals }: Listed): Failing {
+function presentFault(failing: Failing, { vitals }: Listed): FaultDetail {
   const stuck = vitals?.checks.find(({ name, ok }) => !ok && isConsumerCheck(name));
-  return failing.cause === 'stuck' && stuck?.detail !== undefined
-    ? { ...failing, detail: `${STUCK}: ${stuck.detail}` }
-    : failing;
+  return failing.cause === 'stuck' && stuck?.detail !== undefined ? stuckFaultOf(stuck) : faultDetailOf(failing);
 }
 
 /** What is wrong with a member that has the mark `failing`. */
-function failingSentence({ cause, detail }: Failing): string {
-  const text = plain(detail);
-  if (cause === 'unreached') return `Requests do not reach it: ${withStop(rewordStored(text))}`;
-  if (text.startsWith(STUCK)) return stuckSentence(text);
-  // The figures are stored when the mark is set and never renewed, so the sentence says when they were measured.
-  return cause === 'errors' || cause === 'slow'
-    ? `When it began to fail, ${withStop(rewordStored(text))}`
-    : asSentence(rewordStored(text));
+function faultSentence(fault: FaultDetail): string {
+  if (fault.kind === 'stuck') return stuckSentence(fault);
+  const text = plain(formatFault(fault));
+  if (fault.kind === 'unreached') return `Requests do not reach it: ${withStop(text)}`;
+  return hasOldFigures(fault) ? `When it began to fail, ${withStop(text)}` : asSentence(text);
 }
 
-const stuckSentence = (text: string): string =>
-  withStop(`It is running, but its consumer is stuck${rewordStored(text).slice(STUCK.length)}`);
+function stuckSentence({ verdict, detail }: Extract<FaultDetail, { kind: 'stuck' }>): string {
+  const text = plain(verdict === undefined ? detail : formatVerdict(verdict));
+  return withStop(`It is running, but its consumer is stuck${text === '' ? '' : `: ${text}`}`);
+}
 
 /** The effect on the member's requests, with a leading space; empty if there is none, or it takes no requests. */
 function routingOf({ failing, httpUrl }: Listed): string {
@@ -135,24 +147,35 @@ function heldBack({ marks = [], marked, excluded }: Listed): string {
 
 /** Why the member is degraded: `served` if the agreed reason says so, else its worst current reading. */
 export function symptomOf(member: Listed): Symptom | null {
-  return causeOf(member.reason).kind === 'unserved' ? { kind: 'served', reading: null } : worstSymptom(member);
+  return causeOf(reasonOf(member)).kind === 'unserved' ? { kind: 'served', reading: null } : worstSymptom(member);
 }
 
 function degraded(member: Listed): string {
-  const cause = causeOf(member.reason);
-  if (cause.kind === 'unserved') return `Requests do not reach it: ${withStop(rewordStored(cause.text))}`;
-  const symptom = worstSymptom(member);
-  const agreed =
-    cause.kind === 'score' ? cause.symptom || `its health score is ${cause.score} of 100` : plain(member.reason);
-  const measured = symptom === null ? '' : formatSymptom(symptom);
-  // Brief streams name a failing check without its detail.
-  const isInReason = symptom === null || (symptom.kind === 'check' && agreed.startsWith(measured));
-  const text = isInReason ? agreed : measured;
-  if (text.startsWith(STUCK)) return stuckSentence(text);
-  return `${asSentence(rewordStored(text))}${routingOf(member)}`;
+  const reason = reasonOf(member);
+  const cause = causeOf(reason);
+  if (cause.kind === 'unserved') return faultSentence(cause.fault);
+  const agreed = cause.kind === 'score' ? cause : undefined;
+  const weakness = presentWeakness(member, agreed);
+  if (weakness.fault?.kind === 'stuck') return stuckSentence(weakness.fault);
+  const otherwise = agreed === undefined ? formatReason(reason) : `its health score is ${agreed.score} of 100`;
+  return `${asSentence(plain(formatWeakness(weakness) || otherwise))}${routingOf(member)}`;
 }
 
-function suspected(cause: Cause, { next, changedAtUnixMs }: Listed, nowUnixMs: number): string {
+/** Brief streams name a failing check without what it says, so the agreed weakness stands in if it is of that check. */
+function presentWeakness(member: Listed, agreed: Weakness = {}): Weakness {
+  const measured = worstWeakness(member);
+  const { symptom, fault } = measured;
+  if (symptom === undefined && fault === undefined) return agreed;
+  const isSameCheck =
+    symptom?.kind === 'check' && agreed.symptom?.kind === 'check' && agreed.symptom.name === symptom.name;
+  const isSame = isSameCheck || (fault !== undefined && agreed.fault?.kind === fault.kind);
+  return isSame && !member.vitals ? agreed : measured;
+}
+
+const reasonSentence = (reason: Reason): string => asSentence(plain(formatReason(reason)));
+
+function suspected(reason: Reason, { next, changedAtUnixMs }: Listed, nowUnixMs: number): string {
+  const cause = causeOf(reason);
   const leftMs = next?.status === 'DOWN' ? next.atUnixMs - nowUnixMs : 0;
   const ends = leftMs > 0 ? ` It will be marked down in ${formatSeconds(leftMs)} unless it responds.` : '';
   switch (cause.kind) {
@@ -170,17 +193,19 @@ function suspected(cause: Cause, { next, changedAtUnixMs }: Listed, nowUnixMs: n
     case 'score':
     case 'ordered':
     case 'other':
-      return `${asSentence(rewordStored(cause.text))}${ends}`;
+      return `${reasonSentence(reason)}${ends}`;
   }
 }
 
-function down(reason: string): string {
-  const [cause, text] = [causeOf(reason), asSentence(rewordStored(lastWordsIn(reason)))];
-  if (text === '') return verdictOf(cause);
-  return cause.kind === 'ended' ? text : `${verdictOf(cause)} ${text}`;
+function down(reason: Reason): string {
+  const exit = exitOf(reason);
+  if (exit === undefined) return verdictOf(reason);
+  const text = asSentence(formatExit(exit));
+  return causeOf(reason).kind === 'ended' ? text : `${verdictOf(reason)} ${text}`;
 }
 
-function verdictOf(cause: Cause): string {
+function verdictOf(reason: Reason): string {
+  const cause = causeOf(reason);
   switch (cause.kind) {
     case 'ended':
       return 'Its process has ended: its host is up and refuses connections.';
@@ -193,14 +218,17 @@ function verdictOf(cause: Cause): string {
     case 'score':
     case 'ordered':
     case 'other':
-      return asSentence(rewordStored(cause.text));
+      return reasonSentence(reason);
   }
 }
 
-function arrival(reason: string): string {
-  if (reason === 'first beat' || reason.startsWith('registered')) return 'It is new.';
-  if (reason.startsWith('beats again')) return 'It was marked down, and is sending heartbeats again.';
-  return /^(back|restarted)/.test(reason) ? 'It has restarted.' : 'It has just joined.';
+function arrival(reason: Reason): string {
+  const { kind } = reason;
+  if (kind === 'first-heartbeat' || kind === 'registered') return 'It is new.';
+  if (kind === 'refuted' || (kind === 'responsive' && reason.to === 'heartbeats'))
+    return 'It was marked down, and is sending heartbeats again.';
+  const isRestart = kind === 'returned' || kind === 'restarted' || kind === 'restarted-unannounced';
+  return isRestart ? 'It has restarted.' : 'It has just joined.';
 }
 
 function admission({ next, checked }: Listed, nowUnixMs: number): string {

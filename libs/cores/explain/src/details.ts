@@ -1,7 +1,6 @@
 /** Formats individual facts of the evidence as sentence fragments, for detailed views. */
 import type { Evidence, Why } from '@muster/contracts';
 import { formatDuration } from '@muster/wording';
-import { rewordStored } from './stored-text.js';
 
 /** `1.00 s`: rhythms differ in the second digit. */
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
@@ -41,7 +40,7 @@ export function formatObserver({ doubt, canary }: Why): string {
   const trust =
     doubt === ''
       ? 'this coordinator is receiving heartbeats normally'
-      : `this coordinator's view may be incomplete: ${rewordStored(doubt)}`;
+      : `this coordinator's view may be incomplete: ${doubt}`;
   return canary === null
     ? trust
     : `${trust}; its own heartbeat came back through partition ${canary.partition} ${formatDuration(canary.ageMs)} ago`;
@@ -53,4 +52,4 @@ export function formatDamping({ penalty, suppressAt, reuseBelow }: Why['damping'
 }
 
 export const formatDoubled = ({ detail, isLive, seenUnixMs }: NonNullable<Why['doubled']>, nowUnixMs: number): string =>
-  `${isLive ? '' : `until ${formatDuration(nowUnixMs - seenUnixMs)} ago `}${rewordStored(detail)}`;
+  `${isLive ? '' : `until ${formatDuration(nowUnixMs - seenUnixMs)} ago `}${detail}`;

@@ -1,41 +1,20 @@
 export { mayHaveBeenDone } from './action-outcome.js';
 export { type AdvicePart, asCommand, listCommands, shortenAdvice, splitAdvice } from './advice.js';
 export { teamsByService } from './teams.js';
-export {
-  asSentence,
-  capital,
-  plain,
-  withStop,
-  formatCount,
-  formatDuration,
-  formatNames,
-  formatNumber,
-  formatSeconds,
-  formatShare,
-  formatShort,
-  formatZone,
-} from '@muster/wording';
+export * from '@muster/wording';
 export { exclusionGroupsOf } from './exclusion-groups.js';
 export { briefly, type State, stateOf, STATES, stateWord } from './brief.js';
-export {
-  causeOf,
-  EVIDENCE_LABELS,
-  failedCheckIn,
-  isOfFailedRequests,
-  BY_OPERATOR,
-  formatFailedCheck,
-} from './cause.js';
-export { isConsumerCheck, formatSymptom, type Symptom, WELL_FROM, worstTerm, worstSymptom } from './symptom.js';
+export { causeOf, EVIDENCE_LABELS, isOrder } from './cause.js';
+export { WELL_FROM, worstTerm, worstSymptom, worstWeakness } from './symptom.js';
 export { brakeSentences, brakeTitle, type ListedMember, together, type IncidentRow, incidentRows } from './many.js';
-export { brakeHappened, happened, happenedTogether } from './event.js';
+export { brakeHappened, happened, happenedTogether, type ToldChange } from './event.js';
 export {
   ASK_SUPERVISOR,
   doubtSentence,
   isVerdictAgreed,
+  NO_LAST_WORDS,
   type Reader,
   remedies,
-  stuckHandlerIn,
-  stuckRemedy,
   titleOf,
   verdictSentence,
   whatToDo,
@@ -63,13 +42,10 @@ export {
   formatTotal,
   unknownSentence,
 } from './history.js';
-export { formatServiceReason, rewordStored } from './stored-text.js';
-export { adviseOnVerdict, errorOfVerdict, formatVerdict, formatWithoutError } from '@muster/wording';
 export { kafkaProblems, reasonsOf } from './consumer-groups.js';
 export { formatCheck } from './checked.js';
 export { formatLeaseEnding, formatLeaseHolder, STALE_LEASES } from './leases.js';
 export { formatCalls, summaryOfHosts, targetStateOf, aliasSentence } from './calls.js';
-export { lastWordsIn, NO_LAST_WORDS, withLastWords, withoutLastWords } from './last-words.js';
 export { affectedSentence, impactSentence, symptomTitles } from './affected.js';
 export {
   affectedIn,

@@ -1,4 +1,5 @@
-import type { Evidence, ProbeResult, Why } from '@muster/contracts';
+import type { Evidence, ProbeResult, Reason, Why } from '@muster/contracts';
+import { reasonFields } from '@muster/wording';
 import { howWeKnow } from './known.js';
 
 const NOW = 1_795_218_053_000;
@@ -26,7 +27,7 @@ const why = (more: Partial<Why>): Why => ({
   nodeId: 'a-1',
   incarnation: 1,
   status: 'HEALTHY',
-  reason: '3 beats in a row',
+  ...reasonFields({ kind: 'steady', beats: 3 }),
   changedAtUnixMs: NOW - 60_000,
   index: 12,
   term: 1,
@@ -45,15 +46,16 @@ const reported = (of: Why): string[] =>
     ({ atUnixMs, text, by }) => `${(atUnixMs - NOW) / 1000} ${text}${by.length === 0 ? '' : ` (${by.join(', ')})`}`,
   );
 
-const reason = 'process does not run: connection accepted and not answered, as a saw';
+const reason: Reason = { kind: 'stalled', seenBy: [], silenceMs: 0 };
 const stopped = why({
   status: 'SUSPECT',
-  reason,
+  changedAtUnixMs: NOW - 5000,
+  ...reasonFields(reason),
   lastVerdict: {
     status: 'SUSPECT',
     index: 12,
     atUnixMs: NOW - 5000,
-    reason,
+    ...reasonFields(reason),
     observers: ['a'],
     evidence: evidence({
       silenceMs: 2500,
@@ -87,12 +89,21 @@ test.each<[string, Why, string[]]>([
   ],
   [
     'of one that is well and drained: the decision, the order, and its last heartbeat',
-    why({ marked: [{ mark: 'draining', reason: 'drained by ada: disk', atUnixMs: NOW - 9000 }], now: evidence() }),
+    why({
+      marked: [
+        {
+          mark: 'draining',
+          ...reasonFields({ kind: 'operator', action: 'drain', by: 'ada', comment: 'disk' }),
+          atUnixMs: NOW - 9000,
+        },
+      ],
+      now: evidence(),
+    }),
     ['-60 Marked healthy: its heartbeats are steady', '-9 Drained by ada: disk', '0 Last heartbeat 0.4 s ago'],
   ],
   [
     'of one that nobody watches: what was agreed',
-    why({ status: 'DOWN', reason: 'evicted by ada' }),
+    why({ status: 'DOWN', ...reasonFields({ kind: 'operator', action: 'evict', by: 'ada', comment: '' }) }),
     ['-60 Marked down: evicted by ada'],
   ],
   [

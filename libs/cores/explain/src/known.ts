@@ -1,10 +1,9 @@
 /** The timeline behind a member's state: what was observed, when and by whom, up to the decision. */
 import type { Evidence, ProbeResult, Why } from '@muster/contracts';
-import { capital, formatDuration } from '@muster/wording';
+import { capital, formatDuration, reasonOf } from '@muster/wording';
 import { stateOf } from './brief.js';
-import { formatReason } from './cause.js';
 import { formatCheck } from './checked.js';
-import { happened } from './event.js';
+import { formatBriefly, happened } from './event.js';
 import { isVerdictAgreed } from './why.js';
 
 export interface Step {
@@ -25,18 +24,18 @@ const FOUND: Readonly<Record<ProbeResult, string>> = {
 
 /** The steps, oldest first. Ends with current observations if the member is watched. */
 export function howWeKnow(why: Why, nowUnixMs: number): Step[] {
-  const { lastVerdict, now, status, reason, changedAtUnixMs } = why;
+  const { lastVerdict, now, status, reason, reasonFacts, changedAtUnixMs } = why;
   const isOurs = lastVerdict !== null && isVerdictAgreed(why);
   const before = isOurs ? evidenceSteps(lastVerdict.evidence, lastVerdict.atUnixMs) : [];
   const decision: Step = {
     atUnixMs: isOurs ? lastVerdict.atUnixMs : changedAtUnixMs,
-    text: `Marked ${stateOf({ status, marks: [] })}: ${happened({ from: null, to: status, reason })}`,
+    text: `Marked ${stateOf({ status, marks: [] })}: ${happened({ from: null, to: status, reason, reasonFacts })}`,
     by: [],
     kind: 'decision',
   };
-  const marks = (why.marked ?? []).map(({ atUnixMs, reason: action }): Step => ({
-    atUnixMs,
-    text: capital(formatReason(action)),
+  const marks = (why.marked ?? []).map((action): Step => ({
+    atUnixMs: action.atUnixMs,
+    text: capital(formatBriefly(reasonOf(action))),
     by: [],
     kind: 'decision',
   }));

@@ -3,10 +3,18 @@
  * a service.
  */
 import type { Brake, MemberStatusView } from '@muster/contracts';
-import { asSentence, formatCount, formatNumber, formatSeconds, formatZone } from '@muster/wording';
+import {
+  asSentence,
+  formatCount,
+  formatNumber,
+  formatReason,
+  formatSeconds,
+  formatSymptoms,
+  formatZone,
+  reasonOf,
+} from '@muster/wording';
 import { briefly, type Listed, type State, stateOf, STATES, symptomOf } from './brief.js';
 import { causeOf } from './cause.js';
-import { formatSymptoms } from './symptom.js';
 
 export type ListedMember = Listed & Pick<MemberStatusView, 'nodeId' | 'service' | 'zone'>;
 
@@ -65,8 +73,9 @@ export function incidentRows(
 function kindOf(member: ListedMember): string {
   const symptom = stateOf(member) === 'degraded' ? symptomOf(member) : null;
   if (symptom !== null) return symptom.kind === 'check' ? `check ${symptom.name}` : symptom.kind;
-  const cause = causeOf(member.reason);
-  return cause.kind === 'other' || cause.kind === 'ordered' ? cause.text : cause.kind;
+  const reason = reasonOf(member);
+  const { kind } = causeOf(reason);
+  return kind === 'other' || kind === 'ordered' ? formatReason(reason) : kind;
 }
 
 function groupRow(key: string, members: readonly ListedMember[], nowUnixMs: number): IncidentRow {
@@ -89,7 +98,7 @@ const sinceOf = (members: readonly ListedMember[]): number =>
 export function together(members: readonly ListedMember[], nowUnixMs: number): string {
   const [first] = members;
   if (first === undefined) return '';
-  const cause = causeOf(first.reason);
+  const cause = causeOf(reasonOf(first));
   const isDown = stateOf(first) === 'down';
   if (stateOf(first) === 'degraded') {
     if (cause.kind === 'unserved') return 'Requests do not reach them: gateways cannot connect.';
@@ -163,14 +172,12 @@ function brakeRow(brake: Brake, members: readonly ListedMember[]): IncidentRow {
 }
 
 /** `35 of 40 members of zone-b stopped sending heartbeats at once.` */
-export function brakeTitle({ zone, reason, nodeIds }: Pick<Brake, 'zone' | 'reason' | 'nodeIds'>): string {
-  const counts = /^(\d+) of (\d+) members/.exec(reason);
+export function brakeTitle({ zone, reasonFacts, nodeIds }: Pick<Brake, 'zone' | 'reasonFacts' | 'nodeIds'>): string {
+  const protectedOnes = nodeIds.length === 0 ? 'Many members' : formatCount(nodeIds.length, 'member');
   const who =
-    counts === null
-      ? nodeIds.length === 0
-        ? 'Many members'
-        : formatCount(nodeIds.length, 'member')
-      : `${formatNumber(Number(counts[1]))} of ${formatCount(Number(counts[2]), 'member')}`;
+    reasonFacts?.kind === 'mass-silence'
+      ? `${formatNumber(reasonFacts.silent)} of ${formatCount(reasonFacts.members, 'member')}`
+      : protectedOnes;
   return `${who} of ${formatZone(zone)} stopped sending heartbeats at once.`;
 }
 
@@ -179,7 +186,7 @@ const BRAKE_MEANING =
 
 /** Explains a brake: what it protects, until when, and what to check. `clock` formats a time of day. */
 export function brakeSentences(
-  brake: Pick<Brake, 'zone' | 'reason' | 'nodeIds' | 'holdsUntilUnixMs'>,
+  brake: Pick<Brake, 'zone' | 'reasonFacts' | 'nodeIds' | 'holdsUntilUnixMs'>,
   { nowUnixMs, clock }: { readonly nowUnixMs: number; readonly clock: (unixMs: number) => string },
 ): string[] {
   const isHolding = brake.holdsUntilUnixMs > nowUnixMs;

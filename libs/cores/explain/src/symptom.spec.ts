@@ -1,5 +1,6 @@
 import type { MemberStatusView } from '@muster/contracts';
-import { formatSymptom, worstTerm, worstSymptom } from './symptom.js';
+import { formatSymptom } from '@muster/wording';
+import { worstTerm, worstSymptom } from './symptom.js';
 
 const healthTerms = [
   { name: 'heartbeat', value: 1, weight: 0.25 },

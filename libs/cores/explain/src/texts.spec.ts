@@ -1,3 +1,4 @@
+import type { Reason } from '@muster/contracts';
 import {
   asSentence,
   formatCount,
@@ -6,9 +7,9 @@ import {
   formatSeconds,
   formatShort,
   formatZone,
+  reasonFields,
 } from '@muster/wording';
-import { formatReason } from './cause.js';
-import { brakeHappened, happened, happenedTogether } from './event.js';
+import { brakeHappened, formatBriefly, happened, happenedTogether } from './event.js';
 
 test.each([
   [400, '0.4 s', '0 s', '400 ms'],
@@ -34,73 +35,94 @@ test('counts, names and zones read like prose', () => {
   expect([asSentence('new kernel'), asSentence(' Why? '), asSentence('')]).toEqual(['New kernel.', 'Why?', '']);
 });
 
-test.each([
-  ['process is gone: connection refused, as a saw', 'its process has ended'],
-  ['process does not run: connection accepted and not answered', 'its process is not responding'],
-  ['its main loop has not moved for 0.8 s', 'its event loop has been blocked for 0.8 s'],
-  ['no heartbeat for 2.5 s (phi 8.0)', 'no heartbeat for 2.5 s'],
-  ['its beats are lost again and again, and 1 of 9 probes were answered', 'most of its heartbeats are being lost'],
-  ['health score 55', 'health score 55'],
-  ['health score 55: its CPU is 97% busy', 'its CPU is 97% busy'],
-  ['evicted by ada: no heartbeat for 3 s', 'evicted by ada: no heartbeat for 3 s'],
-  ['first beat', 'a new member'],
-  ['back after LEFT', 'started again'],
-  ['back after DOWN', 'started again after it was down'],
-  ['restarted', 'restarted'],
-  ['restarted without a word while HEALTHY', 'restarted without leaving'],
-  ['beats again after it was taken for dead', 'was marked down, and sends heartbeats again'],
-  ['beats again', 'sends heartbeats again'],
-  ['answers probes', 'responds again'],
-  ['stable for 30.0 s', 'its heartbeats are steady'],
-  ['3 beats in a row', 'its heartbeats are steady'],
-  ['announced that it leaves', 'is shutting down'],
-  ['left', 'shut down'],
-  ['leaving, then silent for 3.0 s', 'shut down'],
-  ['killed after it ignored a request to stop', 'ignored a request to stop, and was killed'],
-  ['something new', 'something new'],
-  ['evicted by ada:\n\u001b[31m\u202Ekcis', 'evicted by ada: [31mkcis'],
-])('%s reads: %s', (reason, text) => {
-  expect(formatReason(reason)).toBe(text);
+test.each<[Reason, string]>([
+  [{ kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 }, 'its process has ended'],
+  [{ kind: 'stalled', seenBy: [], silenceMs: 0 }, 'its process is not responding'],
+  [{ kind: 'blocked', forMs: 800 }, 'its event loop has been blocked for 0.8 s'],
+  [{ kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 2500, phi: 8 }, 'no heartbeat for 2.5 s'],
+  [{ kind: 'lossy', probes: 9, answered: 1 }, 'most of its heartbeats are being lost'],
+  [{ kind: 'score', score: 55 }, 'health score 55'],
+  [{ kind: 'score', score: 55, symptom: { kind: 'cpu', reading: 0.97 } }, 'its CPU is 97% busy'],
+  [
+    { kind: 'operator', action: 'evict', by: 'ada', comment: 'no heartbeat for 3 s' },
+    'evicted by ada: no heartbeat for 3 s',
+  ],
+  [{ kind: 'first-heartbeat' }, 'a new member'],
+  [{ kind: 'returned', after: 'LEFT' }, 'started again'],
+  [{ kind: 'returned', after: 'DOWN' }, 'started again after it was down'],
+  [{ kind: 'restarted' }, 'restarted'],
+  [{ kind: 'restarted-unannounced', was: 'HEALTHY' }, 'restarted without leaving'],
+  [{ kind: 'refuted' }, 'was marked down, and sends heartbeats again'],
+  [{ kind: 'responsive', to: 'heartbeats' }, 'sends heartbeats again'],
+  [{ kind: 'responsive', to: 'probes' }, 'responds again'],
+  [{ kind: 'stable', forMs: 30000 }, 'its heartbeats are steady'],
+  [{ kind: 'steady', beats: 3 }, 'its heartbeats are steady'],
+  [{ kind: 'leaving' }, 'is shutting down'],
+  [{ kind: 'left' }, 'shut down'],
+  [{ kind: 'shut-down', silenceMs: 3000 }, 'shut down'],
+  [{ kind: 'killed' }, 'ignored a request to stop, and was killed'],
+  [{ kind: 'text', text: 'something new' }, 'something new'],
+  [{ kind: 'operator', action: 'evict', by: 'ada:\n\u001b[31m‮kcis', comment: '' }, 'evicted by ada: [31mkcis'],
+])('%j reads: %s', (reason, text) => {
+  expect(formatBriefly(reason)).toBe(text);
 });
 
 test('history says what an order was, what a state rests on, and when one recovered', () => {
-  const action = 'drained by ada: new kernel';
-  expect(happened({ from: 'HEALTHY', to: 'HEALTHY', reason: '3 beats in a row', update: action })).toBe(action);
-  expect(happened({ from: 'DEGRADED', to: 'HEALTHY', reason: 'health score 82' })).toBe('recovered');
-  expect(happened({ from: 'HEALTHY', to: 'SUSPECT', reason: 'no heartbeat for 2.5 s (phi 8.0)' })).toBe(
-    'no heartbeat for 2.5 s',
+  const action: Reason = { kind: 'operator', action: 'drain', by: 'ada', comment: 'new kernel' };
+  expect(
+    happened({
+      from: 'HEALTHY',
+      to: 'HEALTHY',
+      ...reasonFields({ kind: 'steady', beats: 3 }),
+      update: '',
+      updateFacts: action,
+    }),
+  ).toBe('drained by ada: new kernel');
+  expect(happened({ from: 'DEGRADED', to: 'HEALTHY', ...reasonFields({ kind: 'score', score: 82 }) })).toBe(
+    'recovered',
   );
+  expect(
+    happened({
+      from: 'HEALTHY',
+      to: 'SUSPECT',
+      ...reasonFields({ kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 2500, phi: 8 }),
+    }),
+  ).toBe('no heartbeat for 2.5 s');
 });
 
-test.each([
-  ['first beat', 'new members'],
-  ['process is gone: x', 'their processes have ended'],
-  ['process does not run: x', 'their processes are not responding'],
-  ['its main loop has not moved for 0.8 s', 'their event loops have been blocked for 0.8 s'],
-  ['its beats are lost again and again', 'most of their heartbeats are being lost'],
-  ['3 beats in a row', 'their heartbeats are steady'],
-  ['health score 5: its CPU is 97% busy', 'their CPUs are 97% busy'],
-  ['health score 5: it uses 98% of its memory', 'they use 98% of their memory'],
-  ['health score 5: 12% of its operations fail', '12% of their operations fail'],
-  ['back after DOWN', 'started again after they were down'],
-  ['beats again after it was taken for dead', 'were marked down, and send heartbeats again'],
-  ['answers probes', 'respond again'],
-  ['announced that it leaves', 'are shutting down'],
-  ['no heartbeat for 2.5 s', 'no heartbeat for 2.5 s'],
-  ['evicted by is: its disk', 'evicted by is: its disk'],
-])('%s reads of several: %s', (reason, text) =>
-  expect(happenedTogether({ from: null, to: 'SUSPECT', reason })).toBe(text),
+test.each<[Reason, string]>([
+  [{ kind: 'first-heartbeat' }, 'new members'],
+  [{ kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 }, 'their processes have ended'],
+  [{ kind: 'stalled', seenBy: [], silenceMs: 0 }, 'their processes are not responding'],
+  [{ kind: 'blocked', forMs: 800 }, 'their event loops have been blocked for 0.8 s'],
+  [{ kind: 'lossy', probes: 0, answered: 0 }, 'most of their heartbeats are being lost'],
+  [{ kind: 'steady', beats: 3 }, 'their heartbeats are steady'],
+  [{ kind: 'score', score: 5, symptom: { kind: 'cpu', reading: 0.97 } }, 'their CPUs are 97% busy'],
+  [{ kind: 'score', score: 5, symptom: { kind: 'memory', reading: 0.98 } }, 'they use 98% of their memory'],
+  [{ kind: 'score', score: 5, symptom: { kind: 'errors', reading: 0.12 } }, '12% of their operations fail'],
+  [{ kind: 'returned', after: 'DOWN' }, 'started again after they were down'],
+  [{ kind: 'refuted' }, 'were marked down, and send heartbeats again'],
+  [{ kind: 'responsive', to: 'probes' }, 'respond again'],
+  [{ kind: 'leaving' }, 'are shutting down'],
+  [{ kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 2500 }, 'no heartbeat for 2.5 s'],
+  [{ kind: 'operator', action: 'evict', by: 'is', comment: 'its disk' }, 'evicted by is: its disk'],
+])('%j reads of several: %s', (reason, text) =>
+  expect(happenedTogether({ from: null, to: 'SUSPECT', ...reasonFields(reason) })).toBe(text),
 );
 
 test('history says what happened to a brake', () => {
-  const brake = { zone: 'zone-b', reason: '35 of 40 members of zone-b are silent at once', nodeIds: [] };
-  expect(brakeHappened('engaged', brake, '')).toBe(
+  const brake = {
+    zone: 'zone-b',
+    ...reasonFields({ kind: 'mass-silence', silent: 35, members: 40, zone: 'zone-b' }),
+    nodeIds: [],
+  };
+  expect(brakeHappened('engaged', brake, { kind: 'text', text: '' })).toBe(
     '35 of 40 members of zone-b stopped sending heartbeats at once. None of them is marked down for missing heartbeats alone.',
   );
-  expect(brakeHappened('grown', brake, '38 of 40')).toBe(
+  expect(brakeHappened('grown', brake, { kind: 'text', text: '38 of 40' })).toBe(
     'More members of zone-b stopped sending heartbeats: 38 of 40.',
   );
-  expect(brakeHappened('released', brake, 'most are back')).toBe(
+  expect(brakeHappened('released', brake, { kind: 'text', text: 'most are back' })).toBe(
     'Members of zone-b can be marked down again: most are back.',
   );
 });

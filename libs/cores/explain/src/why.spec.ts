@@ -1,4 +1,5 @@
-import { type Evidence, MEMBER_STATUSES, type Why } from '@muster/contracts';
+import { type Evidence, type FaultDetail, MEMBER_STATUSES, type Reason, type Why } from '@muster/contracts';
+import { faultFields, reasonFields } from '@muster/wording';
 import { doubtSentence, type Reader, titleOf, verdictSentence, whatToDo, whatWouldChange } from './why.js';
 
 const NOW = 1_795_218_053_000;
@@ -25,7 +26,7 @@ const why = (more: Partial<Why> = {}): Why => ({
   nodeId: 'a-1',
   incarnation: 1,
   status: 'HEALTHY',
-  reason: '3 beats in a row',
+  ...reasonFields({ kind: 'steady', beats: 3 }),
   changedAtUnixMs: NOW - 60_000,
   index: 12,
   term: 1,
@@ -40,30 +41,53 @@ const why = (more: Partial<Why> = {}): Why => ({
   ...more,
 });
 const seen = (status: Why['status'], now: Partial<Evidence>, more: Partial<Why> = {}): Why =>
-  why({ status, reason: 'no heartbeat for 2.5 s (phi 8.0)', now: evidence(now), ...more });
+  why({
+    status,
+    ...reasonFields({ kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 2500, phi: 8 }),
+    now: evidence(now),
+    ...more,
+  });
 const NO_NEW = ' It gets no new requests while others can take them.';
-const gone = 'process is gone: connection refused, as a saw';
+const withheld = (cause: string, detail: string): Partial<Why> => ({
+  withheld: `${cause}: ${detail}`,
+  withheldFacts: { cause, detail },
+});
+
+const gone: Reason = { kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 };
 
 const verdicts: ReadonlyArray<readonly [string, Why, string]> = [
   ['healthy', why(), 'Its heartbeats arrive on time.'],
   [
     'healthy and drained',
-    why({ marks: ['draining'], marked: [{ mark: 'draining', reason: 'drained by ada', atUnixMs: NOW }] }),
+    why({
+      marks: ['draining'],
+      marked: [
+        {
+          mark: 'draining',
+          ...reasonFields({ kind: 'operator', action: 'drain', by: 'ada', comment: '' }),
+          atUnixMs: NOW,
+        },
+      ],
+    }),
     'Its heartbeats arrive on time. It was drained by ada. It finishes its work and gets no new requests while others can take them.',
   ],
   [
     'degraded',
-    why({ status: 'DEGRADED', reason: 'health score 55: its CPU is 97% busy' }),
+    why({ status: 'DEGRADED', ...reasonFields({ kind: 'score', score: 55, symptom: { kind: 'cpu', reading: 0.97 } }) }),
     'Its CPU is 97% busy. It gets fewer requests.',
   ],
   [
     'degraded and cordoned',
-    why({ status: 'DEGRADED', reason: 'health score 55', marks: ['cordoned'] }),
+    why({ status: 'DEGRADED', ...reasonFields({ kind: 'score', score: 55 }), marks: ['cordoned'] }),
     'Its health score is 55 of 100. An operator cordoned it. It gets no requests while others can take them, also after a restart.',
   ],
   [
     'joining',
-    why({ status: 'JOINING', reason: 'first beat', admission: { beats: 3, notBeforeUnixMs: NOW + 20_000 } }),
+    why({
+      status: 'JOINING',
+      ...reasonFields({ kind: 'first-heartbeat' }),
+      admission: { beats: 3, notBeforeUnixMs: NOW + 20_000 },
+    }),
     'It is new. It gets its full share of requests in 20 s if its heartbeats stay steady.',
   ],
   ['stalled', seen('SUSPECT', { class: 'stalled' }), `Its process exists but is not responding.${NO_NEW}`],
@@ -79,7 +103,7 @@ const verdicts: ReadonlyArray<readonly [string, Why, string]> = [
   ],
   [
     'lossy',
-    seen('SUSPECT', { class: 'unreachable' }, { reason: 'its beats are lost again and again, and 1 of 9' }),
+    seen('SUSPECT', { class: 'unreachable' }, { ...reasonFields({ kind: 'lossy', probes: 0, answered: 0 }) }),
     `It responds, but most of its heartbeats are being lost.${NO_NEW}`,
   ],
   [
@@ -95,19 +119,19 @@ const verdicts: ReadonlyArray<readonly [string, Why, string]> = [
   ],
   [
     'ended',
-    why({ status: 'DOWN', reason: gone }),
+    why({ status: 'DOWN', ...reasonFields(gone) }),
     'Its process has ended: its host is up and refuses connections. No exit reason has reached Muster, which is typical of a kill by a signal such as SIGKILL.',
   ],
   [
     'ended, and damped',
-    why({ status: 'DOWN', reason: gone, marks: ['damped'] }),
+    why({ status: 'DOWN', ...reasonFields(gone), marks: ['damped'] }),
     'Its process has ended: its host is up and refuses connections. No exit reason has reached Muster, which is typical of a kill by a signal such as SIGKILL. It is flapping: it failed several times in a short while. Until it has been steady for some time, it gets requests only if no other member can take them.',
   ],
   [
     'evicted after an older verdict',
     why({
       status: 'DOWN',
-      reason: 'evicted by ada: sick',
+      ...reasonFields({ kind: 'operator', action: 'evict', by: 'ada', comment: 'sick' }),
       lastVerdict: {
         status: 'DOWN',
         reason: 'old',
@@ -119,7 +143,7 @@ const verdicts: ReadonlyArray<readonly [string, Why, string]> = [
     }),
     'Evicted by ada: sick.',
   ],
-  ['left', why({ status: 'LEFT', reason: 'left' }), 'It shut down cleanly.'],
+  ['left', why({ status: 'LEFT', ...reasonFields({ kind: 'left' }) }), 'It shut down cleanly.'],
 ];
 test.each(verdicts)('%s', (_, of, sentence) => expect(verdictSentence(of, NOW)).toBe(sentence));
 
@@ -143,7 +167,7 @@ const changes: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
   ],
   [
     'unreachable, with a verdict that waits',
-    seen('SUSPECT', { class: 'unreachable', silenceMs: 3000 }, { withheld: 'unconfirmed: a probe is under way' }),
+    seen('SUSPECT', { class: 'unreachable', silenceMs: 3000 }, withheld('unconfirmed', 'a probe is under way')),
     [
       'One heartbeat or one answered probe clears the suspicion.',
       'It becomes DOWN when other members cannot reach it either, in 9 s at the latest.',
@@ -159,8 +183,12 @@ const changes: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
       'No decision yet: new: patience.',
     ],
   ],
-  ['evicted', why({ status: 'DOWN', reason: 'evicted by ada' }), ['It joins again only after a restart.']],
-  ['ended', why({ status: 'DOWN', reason: gone }), ['It joins again as soon as it is started.']],
+  [
+    'evicted',
+    why({ status: 'DOWN', ...reasonFields({ kind: 'operator', action: 'evict', by: 'ada', comment: '' }) }),
+    ['It joins again only after a restart.'],
+  ],
+  ['ended', why({ status: 'DOWN', ...reasonFields(gone) }), ['It joins again as soon as it is started.']],
   [
     'silent and damped',
     seen('DOWN', {}, { marks: ['damped'], damping }),
@@ -196,7 +224,7 @@ const todo: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
   ['drained', why({ marks: ['draining'] }), ['To send it requests again: `muster uncordon a-1`']],
   [
     'ended',
-    why({ status: 'DOWN', reason: gone }),
+    why({ status: 'DOWN', ...reasonFields(gone) }),
     [
       "Restart it if that does not happen automatically. Check why it exited, in the pod's events, the container's exit code or the system journal.",
       forget,
@@ -204,7 +232,11 @@ const todo: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
   ],
   [
     'drained, then evicted',
-    why({ status: 'DOWN', reason: 'evicted by ada', marks: ['draining'] }),
+    why({
+      status: 'DOWN',
+      ...reasonFields({ kind: 'operator', action: 'evict', by: 'ada', comment: '' }),
+      marks: ['draining'],
+    }),
     ['Restart it when it should join again.', forget],
   ],
   ['silent', seen('SUSPECT', { class: 'unreachable' }), ['Check that its host is up, and reachable over the network.']],
@@ -222,14 +254,20 @@ const todo: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
   ],
   [
     'a failing check',
-    why({ status: 'DEGRADED', reason: 'health score 55: the check "database" fails' }),
+    why({
+      status: 'DEGRADED',
+      ...reasonFields({ kind: 'score', score: 55, symptom: { kind: 'check', name: 'database', detail: '' } }),
+    }),
     ['Check the dependency that the failing health check tests.'],
   ],
   [
     'not reached by a gateway',
     why({
       status: 'DEGRADED',
-      reason: 'gateway-1 cannot connect to http://a: nobody listens there',
+      ...reasonFields({
+        kind: 'failing',
+        fault: { kind: 'unreached', by: ['gateway-1'], url: 'http://a', why: 'refused' },
+      }),
       now: evidence({ unreachedBy: [{ by: 'gateway-1', why: 'refused' }] }),
     }),
     ['Nothing is listening at its address: start its server, or correct its httpUrl.'],
@@ -267,27 +305,34 @@ test('every state has a title, a verdict and what would change it', () => {
 });
 
 describe('a member with the mark failing', () => {
-  const failing = (cause: string, detail: string, isOut: boolean, more: Partial<Why> = {}): Why =>
+  const failing = (fault: FaultDetail, isOut: boolean, more: Partial<Why> = {}): Why =>
     why({
       status: 'DEGRADED',
-      reason: 'health score 42',
-      failing: { cause, detail, isOut, isTotal: true, sinceUnixMs: NOW },
+      ...reasonFields({ kind: 'score', score: 42 }),
+      failing: { cause: fault.kind, ...faultFields(fault), isOut, isTotal: true, sinceUnixMs: NOW },
       ...more,
     });
-  const ERRORS = 'it answered 31% of 2,400 requests with 500 in the last 30 s; the other three 0%';
+  const ERRORS: FaultDetail = {
+    kind: 'errors',
+    share: 0.31,
+    count: 2400,
+    status: 500,
+    windowMs: 30_000,
+    peers: { members: 3, share: 0 },
+  };
 
   test.each<[Why, string]>([
     [
-      failing('check', 'it fails the check db: refused', true),
+      failing({ kind: 'check', name: 'db', detail: 'refused' }, true),
       'It fails the check db: refused. It gets no requests while others can take them.',
     ],
-    [failing('check', 'it fails the check db', true, { httpUrl: null }), 'It fails the check db.'],
+    [failing({ kind: 'check', name: 'db', detail: '' }, true, { httpUrl: null }), 'It fails the check db.'],
     [
-      failing('errors', ERRORS, false),
+      failing(ERRORS, false),
       'When it began to fail, it returned 500 for 31% of 2,400 requests within 30 s; the other three 0%. It gets fewer requests.',
     ],
     [
-      failing('stuck', 'a consumer is stuck: no progress for 61 s', false),
+      failing({ kind: 'stuck', detail: 'no progress for 61 s' }, false),
       'It is running, but its consumer is stuck: no progress for 61 s.',
     ],
   ])('is told its cause, its way back and a remedy (%#)', (of, sentence) => {
@@ -298,8 +343,7 @@ describe('a member with the mark failing', () => {
 });
 
 test('without a leader, the first words say so, and then what is seen', () => {
-  const withheld = 'leaderless: this coordinator has no contact with a majority';
-  const of = seen('HEALTHY', { class: 'crashed' }, { withheld });
+  const of = seen('HEALTHY', { class: 'crashed' }, withheld('leaderless', 'it has no contact with a majority'));
   expect(verdictSentence(of, NOW)).toBe(
     'Its state cannot change, because the coordinators have no leader. Its process has ended: its host is up and refuses connections.',
   );

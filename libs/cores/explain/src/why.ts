@@ -2,17 +2,25 @@
  * The answer to "why" in sentences: what is said of a member, what would change it, and what to do. For the page and
  * for the command line, which lay them out.
  */
-import type { Evidence, OperatorAction, Why } from '@muster/contracts';
-import { formatCount, formatDuration, formatNames, formatSeconds, withStop } from '@muster/wording';
+import type { Evidence, Exit, FaultDetail, OperatorAction, Symptom, Why } from '@muster/contracts';
+import {
+  adviseOnVerdict,
+  exitOf,
+  faultDetailOf,
+  formatCount,
+  formatDuration,
+  formatNames,
+  formatSeconds,
+  reasonOf,
+  withStop,
+} from '@muster/wording';
 import { asCommand } from './advice.js';
 import { briefly, stateOf } from './brief.js';
 import { type Cause, causeOf, EVIDENCE_LABELS } from './cause.js';
 import { checkedLines } from './checked.js';
 import { exclusionRemedy, exclusionSentence } from './exclusions.js';
-import { lastWordsIn, NO_LAST_WORDS, withoutLastWords } from './last-words.js';
 import { markSentence } from './marks.js';
-import { rewordStored } from './stored-text.js';
-import { STUCK, WELL_FROM } from './symptom.js';
+import { WELL_FROM } from './symptom.js';
 
 /** Formatting supplied by the web page or the command line. */
 export interface Reader {
@@ -25,20 +33,20 @@ export interface Reader {
 
 /** A short summary of the member's state. */
 export function verdictSentence(why: Why, nowUnixMs: number): string {
-  if (!why.withheld.startsWith(LEADERLESS)) return [agreedSentence(why, nowUnixMs), ...(why.reported ?? [])].join(' ');
+  if (!isLeaderless(why)) return [agreedSentence(why, nowUnixMs), ...(why.reported ?? [])].join(' ');
   const { now, status } = why;
   const isNoteworthy = now !== null && !SEEN_WELL.has(now.class) && status !== 'DOWN' && status !== 'LEFT';
-  const seen = isNoteworthy ? suspicion(now, causeOf(why.reason)) : agreedSentence(why, nowUnixMs);
+  const seen = isNoteworthy ? suspicion(now, causeOf(reasonOf(why))) : agreedSentence(why, nowUnixMs);
   return `Its state cannot change, because the coordinators have no leader. ${seen}`;
 }
 
-const LEADERLESS = 'leaderless:';
+const isLeaderless = ({ withheldFacts }: Why): boolean => withheldFacts?.cause === 'leaderless';
 const SEEN_WELL: ReadonlySet<Evidence['class']> = new Set(['alive', 'overloaded', 'left', 'replaced', 'evicted']);
 
 function agreedSentence(given: Why, nowUnixMs: number): string {
   const { excluded } = given;
   const why = { ...given, checked: given.checks, excluded: undefined };
-  const { status, now, reason, marks, marked } = why;
+  const { status, now, marks, marked } = why;
   const held = [
     ...(excluded ? [exclusionSentence(excluded)] : []),
     ...marks.map((mark) => markSentence(mark, marked)),
@@ -50,7 +58,7 @@ function agreedSentence(given: Why, nowUnixMs: number): string {
       // The sentence about the mark already states the effect on requests, so leave it out here.
       return and(briefly({ ...why, marks: [], ...(held === '' ? {} : { httpUrl: null }) }, nowUnixMs));
     case 'SUSPECT':
-      return `${why.checks === undefined ? suspicion(now, causeOf(reason)) : briefly(why, nowUnixMs)} It gets no new requests while others can take them.`;
+      return `${why.checks === undefined ? suspicion(now, causeOf(reasonOf(why))) : briefly(why, nowUnixMs)} It gets no new requests while others can take them.`;
     case 'DOWN':
       return down(why);
     case 'JOINING':
@@ -91,35 +99,31 @@ function suspicion(now: Evidence | null, cause: Cause): string {
 }
 
 /** Whether the last verdict caused the current status; an action or a restart may have superseded it. */
-export const isVerdictAgreed = ({ status, reason, lastVerdict }: Why): boolean =>
-  lastVerdict !== null &&
-  lastVerdict.status === status &&
-  withoutLastWords(lastVerdict.reason) === withoutLastWords(reason);
+export function isVerdictAgreed(why: Why): boolean {
+  const { lastVerdict, status, changedAtUnixMs } = why;
+  if (lastVerdict?.status !== status || lastVerdict.atUnixMs !== changedAtUnixMs) return false;
+  return reasonOf(lastVerdict).kind === reasonOf(why).kind;
+}
+
+export const NO_LAST_WORDS =
+  'No exit reason has reached Muster, which is typical of a kill by a signal such as SIGKILL.';
 
 function down(why: Why): string {
   const { marks, marked } = why;
+  const reason = reasonOf(why);
   const damped = marks.includes('damped') ? ` ${markSentence('damped', marked)}` : '';
-  if (lastWordsIn(why.reason) !== '') return `${briefly({ ...why, marks: [] }, 0)}${damped}`;
-  const seen = isVerdictAgreed(why) ? why.lastVerdict?.evidence.class : undefined;
-  const known: Partial<Record<Evidence['class'], string>> = {
-    crashed: 'process is gone',
-    hung: 'process does not run',
-    unreachable: 'no heartbeat for 0 s',
-  };
-  const reason = (seen === undefined ? undefined : known[seen]) ?? why.reason;
-  const unknown = causeOf(reason).kind === 'ended' && why.checks === undefined ? ` ${NO_LAST_WORDS}` : '';
-  return `${briefly({ ...why, reason, marks: [] }, 0)}${unknown}${damped}`;
+  const isUnexplained = causeOf(reason).kind === 'ended' && exitOf(reason) === undefined && why.checks === undefined;
+  return `${briefly({ ...why, marks: [] }, 0)}${isUnexplained ? ` ${NO_LAST_WORDS}` : ''}${damped}`;
 }
 
 /** What would make it better or worse, most likely first. */
 export function whatWouldChange(why: Why, reader: Reader): string[] {
   const { marks } = why;
-  if (why.withheld.startsWith(LEADERLESS))
-    return ['Its state can change again once a majority of the coordinators is running.'];
+  if (isLeaderless(why)) return ['Its state can change again once a majority of the coordinators is running.'];
   if (why.isUnknown)
     return ['Its state is known again with its next heartbeat, or once the coordinator has caught up.'];
   const lines = [...recoveryLines(why), ...statusLines(why, reader)];
-  if (why.withheld !== '') lines.push(withheldLine(why.withheld));
+  if (why.withheld !== '') lines.push(withheldLine(why));
   if (marks.includes('damped')) {
     const untilUnixMs = trustedAt(why);
     const when =
@@ -155,7 +159,8 @@ function recoveryLines({ status, failing, checks }: Why): string[] {
 }
 
 function statusLines(why: Why, { nowUnixMs, clock }: Reader): string[] {
-  const { status, now, reason, admission, marks } = why;
+  const { status, now, admission, marks } = why;
+  const reason = reasonOf(why);
   if (why.checks !== undefined) {
     const readyUnixMs = trustedAt(why) ?? 0;
     return checkedLines(why, causeOf(reason).kind === 'ordered', readyUnixMs > nowUnixMs ? clock(readyUnixMs) : null);
@@ -215,13 +220,10 @@ const WITHHELD: Readonly<Record<string, string>> = {
   refused: 'the coordinators rejected the change',
 };
 
-/** `withheld` begins with one word for its cause. */
-function withheldLine(withheld: string): string {
-  const [, cause = '', detail = withheld] = /^(\w+): ([^]*)$/.exec(withheld) ?? [];
+function withheldLine({ withheld, withheldFacts }: Why): string {
+  const { cause = '', detail = withheld } = withheldFacts ?? {};
   const meaning = WITHHELD[cause];
-  return meaning === undefined
-    ? `No decision yet: ${withStop(cause === 'unconfirmed' ? rewordStored(detail) : withheld)}`
-    : `No decision yet, because ${meaning}: ${withStop(rewordStored(detail))}`;
+  return `No decision yet${meaning === undefined ? '' : `, because ${meaning}`}: ${withStop(detail)}`;
 }
 
 /** When a DOWN or LEFT member is dropped from the list. */
@@ -237,7 +239,7 @@ function forgettingLine({ atUnixMs, others }: NonNullable<Why['forgetting']>, { 
 /** Suggested actions, most useful first; empty for a healthy member. `splitAdvice` finds the commands in them. */
 export function whatToDo(why: Why, reader: Reader): string[] {
   const { nodeId, marks, status } = why;
-  const lines = why.withheld.startsWith(LEADERLESS) ? ['Start the missing coordinators.'] : remedies(why);
+  const lines = isLeaderless(why) ? ['Start the missing coordinators.'] : remedies(why);
   if (why.doubled?.isLive === true) lines.unshift('Two processes use this node id: give each its own node.id.');
   const isGone = status === 'DOWN' || status === 'LEFT';
   if (why.excluded && !isGone) lines.unshift(exclusionRemedy(why.excluded, reader.formatAction?.('adopt', nodeId)));
@@ -250,12 +252,13 @@ export function whatToDo(why: Why, reader: Reader): string[] {
 }
 
 /** What advice rests on. A member's record has all but the observations. */
-type Advised = Pick<Why, 'status' | 'reason' | 'marks' | 'failing'> & Partial<Pick<Why, 'now' | 'brake'>>;
+type Advised = Pick<Why, 'status' | 'reason' | 'reasonFacts' | 'marks' | 'failing'> &
+  Partial<Pick<Why, 'now' | 'brake'>>;
 
 /** What to do about the state of a member; empty if nothing is known to help. */
 export function remedies(why: Advised): string[] {
-  const { status, now, reason, marks, brake = '' } = why;
-  const cause = causeOf(reason);
+  const { status, now, marks, brake = '' } = why;
+  const cause = causeOf(reasonOf(why));
   const isBlocked = now?.class === 'stalled' || now?.class === 'hung' || cause.kind === 'frozen';
   if (status === 'DEGRADED' || (why.failing !== undefined && status !== 'SUSPECT')) return degradedRemedies(why, cause);
   if (status !== 'SUSPECT' && status !== 'DOWN') return marks.includes('damped') ? [ASK_SUPERVISOR] : [];
@@ -267,12 +270,17 @@ export function remedies(why: Advised): string[] {
     return [
       'Check what is blocking it: a long computation, a synchronous call, or a paused process or host. Restart it if it does not recover.',
     ];
-  if (cause.kind === 'ended' && lastWordsIn(reason).startsWith('it probably ran out of heap'))
-    return [`Check for a memory leak, or raise --max-old-space-size. ${RESTART}`];
-  if (cause.kind === 'ended' && lastWordsIn(reason) !== '') return [`Fix the cause of the crash. ${RESTART}`];
-  if (cause.kind === 'ended') return [`${RESTART} ${ASK_SUPERVISOR}`];
+  if (cause.kind === 'ended') return [crashRemedy(exitOf(reasonOf(why)))];
   if (cause.kind === 'ordered') return ['Restart it when it should join again.'];
   return ['Check that its host is up, and reachable over the network.'];
+}
+
+function crashRemedy(exit: Exit | undefined): string {
+  if (exit === undefined) return `${RESTART} ${ASK_SUPERVISOR}`;
+  const isOfHeap = exit.kind === 'memory-growth' || (exit.kind === 'near-limit' && exit.limit.resource === 'heap');
+  return isOfHeap && exit.hasEnded
+    ? `Check for a memory leak, or raise --max-old-space-size. ${RESTART}`
+    : `Fix the cause of the crash. ${RESTART}`;
 }
 
 const RESTART = 'Restart it if that does not happen automatically.';
@@ -289,51 +297,30 @@ function degradedRemedies({ now, failing }: Advised, cause: Cause): string[] {
         ? 'Nothing is listening at its address: start its server, or correct its httpUrl.'
         : `Check that its address can be reached from ${by.length === 0 ? 'the gateways' : formatNames(by.map((one) => one.by))}.`,
     ];
-  const symptom = failing?.detail ?? (cause.kind === 'score' ? cause.symptom : '');
-  return remedyFor(symptom);
+  const agreed = cause.kind === 'score' ? (cause.fault ?? cause.symptom) : undefined;
+  const weakness = failing === undefined ? agreed : faultDetailOf(failing);
+  const remedy = weakness && remedyFor(weakness);
+  return remedy === undefined ? [] : [remedy];
 }
 
-const remedyFor = (symptom: string): string[] =>
-  REMEDIES.flatMap(([pattern, remedy]) => (pattern.test(symptom) ? [remedy] : [])).slice(0, 1);
+function remedyFor(weakness: FaultDetail | Symptom): string | undefined {
+  if (weakness.kind === 'stuck') return adviseOnVerdict(weakness.verdict);
+  // A score term alone says less than a mark, which compares the member with the others.
+  if (weakness.kind === 'errors' && 'reading' in weakness) return 'Check its logs and its dependencies.';
+  return REMEDIES[weakness.kind];
+}
 
-/** `reason`: why a consumer is stuck. */
-export const stuckRemedy = (reason: string): string => remedyFor(`${STUCK}: ${reason}`).join('');
-
-const REMEDIES: ReadonlyArray<readonly [RegExp, string]> = [
-  [
-    /^a consumer is stuck.*; offset \d+ has failed/,
-    'Fix the handler or skip that record. A restart will fail on it again.',
-  ],
-  [/^a consumer is stuck.*; its handler hangs/, 'Check its handler for a call without a timeout, then restart it.'],
-  [
-    /^a consumer is stuck.*; its handler outlasts/,
-    'Call heartbeat() in its handler, raise sessionTimeout, or shorten the work.',
-  ],
-  [
-    /^a consumer is stuck.*: its client has no codec/,
-    'Register that codec in CompressionCodecs of kafkajs. A restart will fail on the same records.',
-  ],
-  [
-    /^a consumer is stuck.*: Kafka returns (?:TOPIC|GROUP)_AUTHORIZATION_FAILED/,
-    'Give its Kafka user the Read permission on its topics and on its group, then restart it.',
-  ],
-  [
-    /^a consumer is stuck.*: Kafka returns /,
-    "Look up Kafka's error code in the details, and correct the setting of the consumer or topic that it concerns. Then restart the consumer.",
-  ],
-  [/^a consumer is stuck/, 'Check its logs for an error of its Kafka client, then restart it.'],
-  [/^(it fails )?the check /, 'Check the dependency that the failing health check tests.'],
-  [
-    /^it (answered|failed) /,
-    'Check its logs and the services that it calls. If the other members are failing too, check what they share.',
-  ],
-  [/^it needs /, 'Check what it is waiting for, and how it differs from the other members.'],
-  [/CPU of its host/, 'Check what else is using the CPU of its host, or move it to another host.'],
-  [/CPU/, 'Scale this service out, or check what is using the CPU.'],
-  [/memory/, 'Raise its memory limit, or check for a memory leak.'],
-  [/event loop/, 'Check this service for long synchronous work.'],
-  [/operations fail/, 'Check its logs and its dependencies.'],
-];
+const LONG_WORK = 'Check this service for long synchronous work.';
+const REMEDIES: Partial<Record<(FaultDetail | Symptom)['kind'], string>> = {
+  check: 'Check the dependency that the failing health check tests.',
+  errors: 'Check its logs and the services that it calls. If the other members are failing too, check what they share.',
+  slow: 'Check what it is waiting for, and how it differs from the other members.',
+  hostCpu: 'Check what else is using the CPU of its host, or move it to another host.',
+  cpu: 'Scale this service out, or check what is using the CPU.',
+  memory: 'Raise its memory limit, or check for a memory leak.',
+  eventLoop: LONG_WORK,
+  moving: LONG_WORK,
+};
 
 /** The state in a heading: `ledger-2 is suspected`. */
 export function titleOf(why: Pick<Why, 'nodeId' | 'status' | 'marks' | 'isUnknown' | 'excluded'>): string {
@@ -342,8 +329,4 @@ export function titleOf(why: Pick<Why, 'nodeId' | 'status' | 'marks' | 'isUnknow
 }
 
 export const doubtSentence = (why: Pick<Why, 'doubt'>): string =>
-  why.doubt === '' ? '' : `This coordinator's view may be incomplete: ${withStop(rewordStored(why.doubt))}`;
-
-/** A consumer's verdict travels as the text of a check. Its second clause is fixed, and no error can take its place. */
-export const stuckHandlerIn = (verdict: string): 'hangs' | 'outlasts' | undefined =>
-  (['hangs', 'outlasts'] as const).find((verb) => verdict.split('; ', 2).at(-1)?.startsWith(`its handler ${verb}`));
+  why.doubt === '' ? '' : `This coordinator's view may be incomplete: ${withStop(why.doubt)}`;

@@ -11,6 +11,8 @@ export interface StoredChange extends Omit<MemberChange, 'excluded'> {
   readonly ordinal: number;
   /** Copied from the current state because its event is missing. What led up to it is unknown. */
   readonly isSnapshot: boolean;
+  /** The change removed the member from the cluster. */
+  readonly isRemoved?: boolean | undefined;
   /** The other fields of its record that decide whether it takes requests. Absent for the usual member. */
   readonly standing?:
     | Partial<Pick<MemberRecord, 'excluded' | 'isReplaced' | 'addressTakenBy' | 'httpUrl' | 'tags'>>
@@ -39,15 +41,8 @@ export const takerIn = ({ nodeId, to: status, marks, failing, standing }: Stored
   ...standing,
 });
 
-/** The stored reasons with which the coordinators of every release remove a member. */
-const FORGOTTEN = /^(?:forgotten\b|(?:DOWN|LEFT) for long$)/;
-
 /** True if the member was removed from the cluster. A removal that has no event is stored as a snapshot. */
-export const isForgetting = ({ from, to, isSnapshot, reason }: StoredChange): boolean =>
-  isGone(to) && (isSnapshot ? reason === NO_LONGER_A_MEMBER : from === to && FORGOTTEN.test(reason));
-
-/** The reason of the snapshot that stands in for the removal of a member. */
-export const NO_LONGER_A_MEMBER = 'no longer a member';
+export const isForgetting = ({ to, isRemoved }: StoredChange): boolean => isGone(to) && isRemoved === true;
 
 /** Nothing is expected of a member that is excluded, replaced or forgotten, so its outage ends there. */
 function conditionAfter(change: StoredChange): Condition {

@@ -1,6 +1,6 @@
 import type { MemberStatus } from '@muster/contracts';
 import fc from 'fast-check';
-import { NO_LONGER_A_MEMBER, type StoredChange } from './member-spans.js';
+import type { StoredChange } from './member-spans.js';
 import { memberHistory, membersAt, serviceHistory, servicesHistory, type StoredHistory } from './reports.js';
 
 const MINUTE = 60_000;
@@ -42,13 +42,13 @@ const UP: Step = [0, 'HEALTHY'];
 describe('who takes requests', () => {
   const DRAINED: Step = [40, 'HEALTHY', { marks: ['draining'] }];
   const STAGING = { standing: { excluded: { cause: 'environment', detail: 'it names staging' } } };
-  const REMOVED = { from: null, isSnapshot: true, reason: NO_LONGER_A_MEMBER };
+  const REMOVED = { from: null, isSnapshot: true, isRemoved: true };
   // oxfmt-ignore
   test.each<[string, Step[], Step[], string, string]>([
     ['an excluded member hides no outage', [[0, 'HEALTHY', STAGING]], [UP, [30, 'DOWN']], 'up 30, down 70, failures 1', 'off 100'],
     ['drained members go on serving if all are', [UP, DRAINED], [UP, [60, 'HEALTHY', { marks: ['draining'] }]], 'up 100', 'up 80, off 20'],
     ['nobody falls back on a drained worker', [UP, [40, 'HEALTHY', { marks: ['draining'], standing: { httpUrl: null } }]], [], 'up 40, down 60, failures 1', 'up 40, off 60'],
-    ['an outage ends when its member is forgotten', [UP, [10, 'DOWN'], [30, 'DOWN', { reason: 'forgotten by ada' }]], [UP, [5, 'LEFT']], 'up 10, down 20, off 70, failures 1', 'up 10, down 20, off 70, failures 1'],
+    ['an outage ends when its member is forgotten', [UP, [10, 'DOWN'], [30, 'DOWN', { isRemoved: true }]], [UP, [5, 'LEFT']], 'up 10, down 20, off 70, failures 1', 'up 10, down 20, off 70, failures 1'],
     ['an outage ends when its member is removed without an event', [UP, [10, 'DOWN'], [30, 'LEFT', REMOVED]], [], 'up 10, down 20, off 70, failures 1', 'up 10, down 20, off 70, failures 1'],
     ['a service stays down while another dead member is listed', [UP, [10, 'DOWN'], [30, 'LEFT', REMOVED]], [UP, [10, 'DOWN']], 'up 10, down 90, failures 1', 'up 10, down 20, off 70, failures 1'],
     ['the outage of a replaced member ends', [UP, [10, 'DOWN'], [30, 'DOWN', { standing: { isReplaced: true } }]], [[20, 'JOINING']], 'up 90, down 10, failures 1', 'up 10, down 20, off 70, failures 1'],

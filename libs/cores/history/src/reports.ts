@@ -140,6 +140,7 @@ function publicPart({
   failing,
   standing,
   reason,
+  reasonFacts,
 }: StoredChange): MemberChange {
   const excluded = standing?.excluded;
   return {
@@ -153,5 +154,6 @@ function publicPart({
     ...(failing === undefined ? {} : { failing }),
     ...(excluded && { excluded }),
     reason,
+    ...(reasonFacts && { reasonFacts }),
   };
 }

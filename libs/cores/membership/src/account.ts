@@ -1,5 +1,6 @@
 /** Details from the agreed state, beyond the member's record, that explain its status. */
-import type { MemberMark, MemberRecord, Why } from '@muster/contracts';
+import type { MemberMark, MemberRecord, Reason, Why } from '@muster/contracts';
+import { reasonOf } from '@muster/wording';
 import type { Membership } from './membership.js';
 
 export type Account = Required<Pick<Why, 'damping' | 'brake' | 'marked' | 'admission' | 'forgetting'>>;
@@ -15,7 +16,17 @@ const BRAKE_LENGTH_MAX = 1024;
 /** The fields of a member's record that every explanation begins with. */
 export function recordFactsOf(record: MemberRecord): Pick<Why, keyof Why & keyof MemberRecord> {
   const { nodeId, incarnation, status, reason, changedAtUnixMs, index, term, marks, failing, excluded } = record;
-  const facts = { nodeId, incarnation, status, reason, changedAtUnixMs, index, term, marks };
+  const facts = {
+    nodeId,
+    incarnation,
+    status,
+    reason,
+    reasonFacts: reasonOf(record),
+    changedAtUnixMs,
+    index,
+    term,
+    marks,
+  };
   return { ...facts, ...(failing && { failing }), ...(excluded && { excluded }) };
 }
 
@@ -52,14 +63,15 @@ function admissionOf(membership: Agreed, { nodeId, status, changedAtUnixMs }: Me
 /** The changes that brought the marks, as far as they are still kept. */
 function marksBrought(membership: Agreed, { nodeId, marks }: MemberRecord): NonNullable<Account['marked']> {
   if (marks.length === 0) return [];
-  const brought = new Map<MemberMark, { reason: string; atUnixMs: number }>();
+  const brought = new Map<MemberMark, { reason: string; reasonFacts: Reason | undefined; atUnixMs: number }>();
   // If the history was trimmed, the origin of the marks in the member's oldest kept change is unknown.
   let before: readonly MemberMark[] | null = membership.forgottenIndex === 0 ? [] : null;
   for (const change of membership.changesAfter(membership.forgottenIndex, Number.MAX_SAFE_INTEGER)) {
     if ((change.kind !== 'updated' && change.kind !== 'transition') || change.member.nodeId !== nodeId) continue;
     const { atUnixMs, member } = change;
-    const reason = change.kind === 'updated' ? change.reason : member.reason;
-    for (const mark of member.marks) if (before?.includes(mark) === false) brought.set(mark, { reason, atUnixMs });
+    const { reason, reasonFacts } = change.kind === 'updated' ? change : member;
+    for (const mark of member.marks)
+      if (before?.includes(mark) === false) brought.set(mark, { reason, reasonFacts, atUnixMs });
     before = member.marks;
   }
   return marks.flatMap((mark) => {

@@ -59,7 +59,13 @@ class Cluster {
   register(nodeId: string, check: object = { url: `${ADDRESS}/health` }) {
     const registration = { checks: [{ ...CHECK, ...check }], isAuthenticated: false };
     const registered = { nodeId, profile: profileOf(nodeId), checked: { source: 'api', checks: [] }, registration };
-    return this.apply({ kind: 'register', term: 1, atUnixMs: 0, reason: 'registered', ...registered });
+    return this.apply({
+      kind: 'register',
+      term: 1,
+      atUnixMs: 0,
+      reason: { kind: 'registered', source: 'api' },
+      ...registered,
+    });
   }
 
   crash(nodeId: string, silenceMs = 0) {
@@ -85,7 +91,7 @@ test('a newer member of another service takes the address of a dead one, and rea
     { kind: 'transition', member: { nodeId: 'admin-1' } },
     {
       kind: 'updated',
-      reason: 'its address now belongs to admin-1 of the service admin',
+      reasonFacts: { kind: 'address-taken', takenBy: 'admin-1', service: 'admin' },
       member: { nodeId: 'billing-1', status: 'DOWN', addressTakenBy: 'admin-1', index: cluster.membership.index },
     },
   ]);

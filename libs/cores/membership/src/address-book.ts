@@ -1,4 +1,5 @@
 /** Follows who announces which address from change to change, and keeps the facts that `address-rule.ts` judges. */
+import type { Reason } from '@muster/contracts';
 import {
   addressesOf,
   isCheckedByUrl,
@@ -23,7 +24,7 @@ export interface Step {
 export interface Revision {
   readonly member: Member;
   /** Why its record has changed; null if readers see no difference. */
-  readonly reason: string | null;
+  readonly reason: Reason | null;
 }
 
 export class AddressBook {
@@ -63,7 +64,7 @@ export class AddressBook {
       revise(sharingWith(placed, servicesOf(met)));
       for (const other of met) revise(sharingWith(other, [after.record.service]));
     }
-    const reasons = new Map<string, string>();
+    const reasons = new Map<string, Reason>();
     const othersByPlace = new Map<string, Member[]>();
     for (const member of [...(after === undefined ? [] : [after]), ...neighbours].map(latest)) {
       const { nodeId, addressTakenBy } = member.record;
@@ -176,7 +177,7 @@ function withTaker(member: Member, taker: Member | null): Member {
   return { ...member, record: taker === null ? record : { ...record, addressTakenBy: taker.record.nodeId } };
 }
 
-const reasonOf = (taker: Member | null): string =>
+const reasonOf = (taker: Member | null): Reason =>
   taker === null
-    ? 'its address is no longer taken'
-    : `its address now belongs to ${taker.record.nodeId} of the service ${taker.record.service}`;
+    ? { kind: 'address-freed' }
+    : { kind: 'address-taken', takenBy: taker.record.nodeId, service: taker.record.service };

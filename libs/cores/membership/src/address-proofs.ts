@@ -236,8 +236,12 @@ export class AddressProofs {
     if (foreignAddress === undefined) return null;
     const about = { kind: 'verify', ...head, nodeId: record.nodeId, incarnation: record.incarnation } as const;
     return foreignAddress === null
-      ? { ...about, reason: 'no other service answers at its address any more' }
-      : { ...about, foreignAddress, reason: `excluded: ${formatForeignAddress(record, foreignAddress)}` };
+      ? { ...about, reason: { kind: 'address-verified' } }
+      : {
+          ...about,
+          foreignAddress,
+          reason: { kind: 'excluded', detail: formatForeignAddress(record, foreignAddress) },
+        };
   }
 }
 

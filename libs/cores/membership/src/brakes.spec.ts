@@ -1,3 +1,4 @@
+import { reasonFields } from '@muster/wording';
 import fc from 'fast-check';
 import { applying, brake, command, joinFrom, many, action, release, rules, said, T0 } from '../testing/fixtures.js';
 import type { Command, MemberCommand } from './command.js';
@@ -76,7 +77,7 @@ test('a brake is told with whom it protects, since when and until when, and can 
   const { membership, apply } = serving();
   const shown = {
     zone: null,
-    reason: 'many at once',
+    ...reasonFields({ kind: 'text', text: 'many at once' }),
     sinceUnixMs: T0,
     holdsUntilUnixMs: T0 + HOLD_MS,
     nodeIds: ['a', 'c'],
@@ -108,9 +109,17 @@ test('a brake grows by those who are new to it, each with a hold of its own', ()
   const { membership, report, about } = serving();
   report(brake(['a']));
   expect(report(brake(['a'], { atUnixMs: T0 + 5000 }))).toBe('nobody-to-protect');
-  expect(report(brake(['a', 'b'], { atUnixMs: T0 + 30_000, reason: 'still more' }))).toBe('grown');
+  expect(report(brake(['a', 'b'], { atUnixMs: T0 + 30_000, reason: { kind: 'text', text: 'still more' } }))).toBe(
+    'grown',
+  );
   expect(membership.brakes()).toEqual([
-    { zone: null, reason: 'still more', sinceUnixMs: T0, holdsUntilUnixMs: T0 + HOLD_MS, nodeIds: ['a', 'b'] },
+    {
+      zone: null,
+      ...reasonFields({ kind: 'text', text: 'still more' }),
+      sinceUnixMs: T0,
+      holdsUntilUnixMs: T0 + HOLD_MS,
+      nodeIds: ['a', 'b'],
+    },
   ]);
   expect([about('down', 'b', HOLD_MS), about('down', 'a', HOLD_MS)]).toEqual(['braked', 'DOWN']);
   expect([about('down', 'b', 30_000 + HOLD_MS - 1), about('down', 'b', 30_000 + HOLD_MS)]).toEqual([
@@ -172,14 +181,14 @@ test.each([
   const { membership, apply, report, about } = serving();
   about('suspect', 'a');
   report(brake(['a', 'b'], { zone: 'east' }));
-  report(brake(['a'], { reason: 'only one' }));
+  report(brake(['a'], { reason: { kind: 'text', text: 'only one' } }));
   const outcome = apply(command(kind, { atUnixMs: T0 + 1000, ...more }));
   expect(changesOf(outcome).map(({ kind: what, ordinal, atUnixMs }) => [what, ordinal, atUnixMs])).toEqual([
     ['transition', 0, T0 + 1000],
     ['brake', 1, T0 + 1000],
   ]);
   expect(outcome).toMatchObject({
-    also: [{ step: 'released', brake: { zone: null, nodeIds: ['a'] }, reason: 'nobody is left to protect' }],
+    also: [{ step: 'released', brake: { zone: null, nodeIds: ['a'] }, reasonFacts: { kind: 'none-suspected' } }],
   });
   expect(membership.brakes().map(({ zone, nodeIds }) => [zone, nodeIds])).toEqual([['east', ['b']]]);
 });
@@ -220,7 +229,7 @@ test('released by command, a brake is shown as it was, and protects nobody', () 
   report(brake(['a', 'b'], { zone: 'east' }));
   expect(report(release())).toBe('no-brake');
   expect(apply(release({ zone: 'east' }))).toMatchObject({
-    change: { step: 'released', reason: 'they beat again', brake: { zone: 'east', nodeIds: ['a', 'b'] } },
+    change: { step: 'released', reasonFacts: { kind: 'most-back' }, brake: { zone: 'east', nodeIds: ['a', 'b'] } },
     also: [],
   });
   expect(membership.brakes()).toEqual([]);

@@ -3,9 +3,10 @@
  * zone may be removed every sixth of the hold. From state version 2, hung members are limited in the same way,
  * separately from unreachable ones. The proposer, which sees the beats, decides when to engage and release a brake.
  */
-import type { Brake } from '@muster/contracts';
+import type { Brake, MemberRecord, Reason } from '@muster/contracts';
 import type { BrakeCommand } from './command.js';
 import { invariant } from './invariant.js';
+import { isGone } from './member.js';
 
 /** After the hold, how many members of one zone may be removed per `holdMs`. */
 const REMOVALS_PER_HOLD = 6;
@@ -14,6 +15,7 @@ const REMOVALS_PER_HOLD = 6;
 export interface BrakeState {
   readonly zone: string | null;
   readonly reason: string;
+  readonly reasonFacts: Reason;
   readonly sinceUnixMs: number;
   readonly holdMs: number;
   readonly covered: readonly { readonly nodeId: string; readonly sinceMs: number }[];
@@ -22,9 +24,17 @@ export interface BrakeState {
   readonly stillRemovals?: readonly Removal[];
 }
 
+type WordedBrake = Omit<BrakeCommand, 'reason'> & Pick<BrakeState, 'reason' | 'reasonFacts'>;
+
 interface Removal {
   readonly zone: string;
   readonly atMs: number;
+}
+
+/** Brakes protect only members that could be declared dead for silence. */
+export function isProtectable(record: MemberRecord | undefined, zone: string | null): boolean {
+  if (record === undefined || isGone(record.status) || record.status === 'LEAVING') return false;
+  return zone === null || record.zone === zone;
 }
 
 /** The kinds of removal, each with its own rate limit. */
@@ -59,8 +69,8 @@ export class Brakes {
   }
 
   /** Adds the `nodeIds` that the brake does not protect yet. Returns null if there are none. */
-  engage(command: BrakeCommand, nodeIds: readonly string[], agreedMs: number): 'engaged' | 'grown' | null {
-    const { zone, reason, holdMs, atUnixMs } = command;
+  engage(command: WordedBrake, nodeIds: readonly string[], agreedMs: number): 'engaged' | 'grown' | null {
+    const { zone, reason, reasonFacts, holdMs, atUnixMs } = command;
     const before = this.held.get(zone);
     const added = nodeIds.filter((nodeId) => before?.covered.has(nodeId) !== true);
     if (added.length === 0) return null;
@@ -71,6 +81,7 @@ export class Brakes {
     this.held.set(zone, {
       zone,
       reason,
+      reasonFacts,
       holdMs,
       sinceUnixMs: before?.sinceUnixMs ?? atUnixMs,
       covered,
@@ -129,7 +140,7 @@ export class Brakes {
   view(zone: string | null, unixMs: (agreedMs: number) => number): Brake {
     const held = this.held.get(zone);
     invariant(held !== undefined, 'only a brake that holds is shown', { zone });
-    const { reason, sinceUnixMs, holdMs, covered } = held;
+    const { reason, reasonFacts, sinceUnixMs, holdMs, covered } = held;
     const summary = this.summaries.get(zone) ?? {
       nodeIds: [...covered.keys()].sort(),
       firstMs: [...covered.values()].reduce((firstMs, sinceMs) => Math.min(firstMs, sinceMs), Infinity),
@@ -138,6 +149,7 @@ export class Brakes {
     return {
       zone,
       reason,
+      reasonFacts,
       sinceUnixMs,
       holdsUntilUnixMs: unixMs(summary.firstMs + holdMs),
       nodeIds: summary.nodeIds,

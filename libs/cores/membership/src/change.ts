@@ -1,5 +1,5 @@
 /** What a committed command did, numbered by the log. These are kept, published and streamed, in order. */
-import type { Brake, MemberRecord, MemberStatus, ServiceChange } from '@muster/contracts';
+import type { Brake, MemberRecord, MemberStatus, Reason, ServiceChange } from '@muster/contracts';
 import type { FailureClass } from './command.js';
 
 interface Numbered {
@@ -31,7 +31,11 @@ export type Change =
       OfServices & {
         readonly kind: 'updated';
         readonly member: MemberRecord;
-        /** The command's reason. The member's own reason explains its status. */ readonly reason: string;
+        /** The command's reason. The member's own reason explains its status. */
+        readonly reason: string;
+        readonly reasonFacts: Reason;
+        /** The member's removal follows. */
+        readonly isRemoved?: true;
       })
   /** Forgotten after a long time as DOWN or LEFT. */
   | (Numbered & { readonly kind: 'removed'; readonly nodeId: string })
@@ -44,6 +48,7 @@ export type Change =
       readonly step: 'engaged' | 'grown' | 'released';
       readonly brake: Brake;
       readonly reason: string;
+      readonly reasonFacts: Reason;
     });
 
 /** A change before it has its number. */

@@ -2,7 +2,7 @@
  * The commands that can be proposed. A verdict carries what its proposer knew (term, incarnation, last sequence
  * number), so it can be rejected if it is stale when applied. An operator action applies to the current member.
  */
-import type { Checked, Failing, MemberRecord } from '@muster/contracts';
+import type { Checked, Failing, FaultDetail, MemberRecord, Reason } from '@muster/contracts';
 import type { ForeignAddress, Profile, Registration, TokenState } from './member.js';
 import type { MembershipRules } from './rules.js';
 
@@ -11,8 +11,7 @@ interface CommandBase {
   readonly term: number;
   /** Wall time of the proposal. Milliseconds since 1970. */
   readonly atUnixMs: number;
-  /** For people: `no heartbeat for 3.0 s (phi 8.0)`. The reason of an operator action names who asked, and why. */
-  readonly reason: string;
+  readonly reason: Reason;
 }
 
 interface About extends CommandBase {
@@ -33,7 +32,9 @@ export type SuspectCause = 'silence' | 'stalled';
 export type Blocked = Pick<MemberRecord, 'eventLoopBlockedMs'>;
 
 /** Why a member that is alive does not do its job. */
-export type Fault = Omit<Failing, 'sinceUnixMs'>;
+export interface Fault extends Omit<Failing, 'sinceUnixMs' | 'detail'> {
+  readonly detailFacts: FaultDetail;
+}
 
 /** What a member says of itself, and what the proposer has found out about that. */
 interface Announcement extends About {

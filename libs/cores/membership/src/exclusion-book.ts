@@ -2,7 +2,7 @@
  * Keeps the facts that `exclusion.ts` judges from change to change: the environment of each service, which outlives its
  * members, which processes have shown a token, and at whose address another service has answered.
  */
-import type { Exclusion, MemberRecord } from '@muster/contracts';
+import type { Exclusion, MemberRecord, Reason } from '@muster/contracts';
 import type { Revision } from './address-book.js';
 import { ADDRESS_PROOF_FROM } from './address-proof.js';
 import { addressesOf } from './address-rule.js';
@@ -82,7 +82,7 @@ export class ExclusionBook {
     return [...this.members.values()]
       .filter((member) => member.record.service === service && this.hasWrongExclusion(member))
       .map((member) => withExclusion(member, this.exclusionOf(member)))
-      .map((member) => ({ member, reason: formatExclusionChange(member.record) }));
+      .map((member) => ({ member, reason: exclusionReason(member.record) }));
   }
 
   /** Whether the record is older than the rule, so that the member needs a `review`. */
@@ -191,8 +191,8 @@ export class ExclusionBook {
 }
 
 /** The reason of a change that only sets or ends an exclusion. */
-export const formatExclusionChange = ({ excluded }: Pick<MemberRecord, 'excluded'>): string =>
-  excluded === undefined ? 'no longer excluded' : `excluded: ${excluded.detail}`;
+export const exclusionReason = ({ excluded }: Pick<MemberRecord, 'excluded'>): Reason =>
+  excluded === undefined ? { kind: 'included' } : { kind: 'excluded', detail: excluded.detail };
 
 /** A process keeps the token that it has shown, also under a leader that it has not reached yet. */
 function tokenAfter(before: Member | undefined, next: Member, command: SingleCommand): TokenState | undefined {

@@ -43,7 +43,7 @@ export function makeRoom(
     .sort((a, b) => isDown(a) - isDown(b) || compareAge(a, b))
     .slice(0, excess)
     .map(({ record: { nodeId, incarnation, status } }) => {
-      const reason = `forgotten: ${status}, and a new member needs its place among the ${membersMax} that are kept`;
+      const reason = { kind: 'displaced', status: status === 'LEFT' ? status : 'DOWN', membersMax } as const;
       return { kind: 'forget', term, atUnixMs, nodeId, incarnation, reason };
     });
 }

@@ -100,7 +100,7 @@ test('rules among many hold for those behind them', () => {
   apply(
     many(
       command('join'),
-      { kind: 'rules', term: 1, atUnixMs: T0, reason: 'settings', rules: next },
+      { kind: 'rules', term: 1, atUnixMs: T0, reason: { kind: 'text', text: 'settings' }, rules: next },
       command('join', { nodeId: 'b' }),
     ),
   );

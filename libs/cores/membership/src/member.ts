@@ -94,6 +94,6 @@ export function activeStatusOf(status: MemberStatus): ActiveStatus | null {
   return status === 'JOINING' || status === 'HEALTHY' || status === 'DEGRADED' ? status : null;
 }
 
-export function isGone(status: MemberStatus): boolean {
+export function isGone(status: MemberStatus): status is 'DOWN' | 'LEFT' {
   return status === 'DOWN' || status === 'LEFT';
 }

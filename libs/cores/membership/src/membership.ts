@@ -4,10 +4,11 @@
  * log. The history is also the outbox: changes after the published cursor are still to be published.
  */
 import type { Brake } from '@muster/contracts';
+import { PLAIN_WORDS, reasonFields, type Wording } from '@muster/wording';
 import { AddressBook, type Revision } from './address-book.js';
 import { ADDRESS_RULE_FROM } from './address-rule.js';
 import { AgreedClock } from './agreed-clock.js';
-import { Brakes, type Turn } from './brakes.js';
+import { Brakes, isProtectable, type Turn } from './brakes.js';
 import type { Change, OfServices, Unnumbered } from './change.js';
 import {
   type ActionCommand,
@@ -38,7 +39,7 @@ import {
   replacementOf,
   strengthOf,
 } from './replacement.js';
-import { isSameRules, type MembershipRules, rulesIn } from './rules.js';
+import { isSameRules, type MembershipOptions, type MembershipRules, rulesIn } from './rules.js';
 import { ServiceTally } from './service-tally.js';
 import { type MembershipSnapshot, type MembershipSnapshotV1, readable, upgraded } from './snapshot.js';
 import { type At, type Next, transition } from './transition.js';
@@ -47,6 +48,8 @@ type Kept = { readonly member: Member['record']; readonly effect: OfServices };
 type Changed = Extract<SingleOutcome, { kind: 'changed' }>;
 
 export class Membership {
+  readonly wording: Wording;
+  private readonly isAppliedOnce: boolean;
   private readonly members = new Map<string, Member>();
   readonly addresses = new AddressBook(this.members);
   readonly exclusions = new ExclusionBook(this.members, (version) => this.holds(version));
@@ -68,9 +71,9 @@ export class Membership {
   constructor(
     rules: MembershipRules,
     snapshot?: MembershipSnapshot | MembershipSnapshotV1,
-    /** No replica applies the same entries, so the rules on addresses and exclusions need not wait for a version. */
-    private readonly isAppliedOnce = false,
+    { isAppliedOnce = false, wording = PLAIN_WORDS }: MembershipOptions = {},
   ) {
+    [this.isAppliedOnce, this.wording] = [isAppliedOnce, wording];
     const state = snapshot === undefined ? undefined : upgraded(snapshot, rules);
     this.agreedRules = state?.rules ?? rules;
     this.brakesHeld = new Brakes(state?.brakes);
@@ -256,7 +259,12 @@ export class Membership {
       const effect = this.store(record.nodeId, { ...member, record });
       return reason === null
         ? []
-        : [this.number({ kind: 'updated', member: record, reason, ...effect }, command.atUnixMs)];
+        : [
+            this.number(
+              { kind: 'updated', member: record, ...reasonFields(reason, this.wording), ...effect },
+              command.atUnixMs,
+            ),
+          ];
     };
     const ofService = this.exclusions.takeRevisions().flatMap(revise);
     const step = { command, before, after: this.member(command.nodeId), nowMs: this.clock.nowMs };
@@ -283,6 +291,7 @@ export class Membership {
       agreedMs: this.clock.nowMs,
       unixMs: (agreedMs) => this.clock.unixMs(agreedMs),
       holds: (stateVersion) => this.holds(stateVersion),
+      wording: this.wording,
     };
     switch (command.kind) {
       case 'cordon':
@@ -339,7 +348,7 @@ export class Membership {
     }
     const { member, effect } = this.keep(before, next.member, command, at);
     if (command.kind === 'describe' || command.kind === 'mark')
-      return this.changed({ kind: 'updated', member, reason: command.reason, ...effect }, command);
+      return this.changed({ kind: 'updated', member, ...this.worded(command), ...effect }, command);
     const silenceMs = command.kind === 'suspect' || command.kind === 'down' ? command.silenceMs : null;
     const failure = command.kind === 'down' ? command.failure : null;
     const from = before?.record.status ?? null;
@@ -351,13 +360,13 @@ export class Membership {
   /** Marks the DOWN members that the service no longer lacks, so that they do not impair it. */
   private markReplaced(service: string, atUnixMs: number, { index, term }: At): Change[] {
     const healthy = this.services.healthyIn(service);
-    const reason = `replaced: ${service} has ${healthy} HEALTHY ${healthy === 1 ? 'member' : 'members'} without it`;
+    const why = reasonFields({ kind: 'replaced', service, healthy }, this.wording);
     return this.services.lostIn(service).flatMap((nodeId) => {
       const lost = this.members.get(nodeId);
       if (lost?.gone === undefined || healthy < lost.gone.strength) return [];
       const member = { ...lost.record, isReplaced: true, index, term };
       const effect = this.store(nodeId, { ...lost, record: member });
-      return [this.number({ kind: 'updated', member, reason, ...effect }, atUnixMs)];
+      return [this.number({ kind: 'updated', member, ...why, ...effect }, atUnixMs)];
     });
   }
 
@@ -383,14 +392,14 @@ export class Membership {
   }
 
   private applyAction(command: ActionCommand, next: Next, at: At): SingleOutcome {
-    const { nodeId, reason } = command;
+    const { nodeId } = command;
     const before = this.members.get(nodeId);
     if (next.kind === 'rejected') return next;
     if (next.kind === 'forgotten') return this.forgotten(command, at);
     const { member, effect } = this.keep(before, next.member, command, at);
     const from = before?.record.status ?? null;
     if (from === member.status && before?.record.incarnation === member.incarnation)
-      return this.changed({ kind: 'updated', member, reason, ...effect }, command);
+      return this.changed({ kind: 'updated', member, ...this.worded(command), ...effect }, command);
     const failure = command.kind === 'evict' ? 'evicted' : null;
     return this.changed({ kind: 'transition', from, member, silenceMs: null, failure, ...effect }, command);
   }
@@ -415,41 +424,38 @@ export class Membership {
 
   /** Emits an `updated` change that carries the reason, then the removal. `isQuiet`: only if a service changes. */
   private forgotten(command: MemberCommand | ActionCommand, { index, term }: At, { isQuiet = false } = {}): Changed {
-    const { nodeId, reason, atUnixMs } = command;
+    const { nodeId, atUnixMs } = command;
     const known = this.members.get(nodeId);
     invariant(known !== undefined, 'only a member is forgotten', { nodeId });
     const effect = this.store(nodeId, undefined);
     this.exclusions.forget(known, this.clock.nowMs);
     if (isQuiet && effect.services === undefined) return this.changed({ kind: 'removed', nodeId }, command);
     const member = { ...known.record, index, term };
-    const change = this.number({ kind: 'updated', member, reason, ...effect }, atUnixMs);
+    const change = this.number(
+      { kind: 'updated', member, ...this.worded(command), isRemoved: true, ...effect },
+      atUnixMs,
+    );
     return { kind: 'changed', change, also: [this.number({ kind: 'removed', nodeId }, atUnixMs)] };
   }
 
   private brake(command: BrakeCommand, { agreedMs }: At): SingleOutcome {
-    const { zone, reason } = command;
-    const step = this.brakesHeld.engage(
-      command,
-      [...new Set(command.nodeIds)].filter((nodeId) => this.isProtectable(nodeId, zone)),
-      agreedMs,
-    );
+    const { zone } = command;
+    const nodeIds = [...new Set(command.nodeIds)].filter((nodeId) => isProtectable(this.member(nodeId)?.record, zone));
+    const step = this.brakesHeld.engage({ ...command, ...this.worded(command) }, nodeIds, agreedMs);
     if (step === null) return reject({ kind: 'nobody-to-protect', zone });
-    return this.changed({ kind: 'brake', step, brake: this.brakeOf(zone), reason }, command);
+    return this.changed({ kind: 'brake', step, brake: this.brakeOf(zone), ...this.worded(command) }, command);
   }
 
   private release(command: ReleaseCommand): SingleOutcome {
-    const { zone, reason } = command;
+    const { zone } = command;
     if (!this.brakesHeld.has(zone)) return reject({ kind: 'no-brake', zone });
     const brake = this.brakeOf(zone);
     this.brakesHeld.release(zone);
-    return this.changed({ kind: 'brake', step: 'released', brake, reason }, command);
+    return this.changed({ kind: 'brake', step: 'released', brake, ...this.worded(command) }, command);
   }
 
-  /** Brakes protect only members that could be declared dead for silence. */
-  private isProtectable(nodeId: string, zone: string | null): boolean {
-    const record = this.members.get(nodeId)?.record;
-    if (record === undefined || isGone(record.status) || record.status === 'LEAVING') return false;
-    return zone === null || record.zone === zone;
+  private worded({ reason }: SingleCommand): ReturnType<typeof reasonFields> {
+    return reasonFields(reason, this.wording);
   }
 
   /** Numbers the change, and what follows from it: a brake that protects nobody any more ends. */
@@ -458,8 +464,9 @@ export class Membership {
     if (!LEAVES_BRAKE.has(command.kind) || !('nodeId' in command))
       return { kind: 'changed', change: numbered, also: [] };
     const also = this.brakesHeld.heldOnlyFor(command.nodeId).map((zone) => {
+      const why = reasonFields({ kind: 'none-suspected' }, this.wording);
       const ended = this.number(
-        { kind: 'brake', step: 'released', brake: this.brakeOf(zone), reason: 'nobody is left to protect' },
+        { kind: 'brake', step: 'released', brake: this.brakeOf(zone), ...why },
         command.atUnixMs,
       );
       this.brakesHeld.release(zone);

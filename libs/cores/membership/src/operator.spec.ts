@@ -49,7 +49,7 @@ test('the change says why in the words of the operator, and the record keeps the
   expect(apply(action('cordon'))).toMatchObject({
     change: {
       kind: 'updated',
-      reason: 'cordon: new kernel (by ada)',
+      reasonFacts: { kind: 'operator', action: 'cordon', by: 'ada', comment: 'new kernel' },
       atUnixMs: T0,
       member: { marks: ['cordoned'], reason: 'admit', status: 'HEALTHY', index: 3, term: 1 },
     },
@@ -111,7 +111,7 @@ test('a member that is leaving is not drained: it does so by itself', () => {
 describe('an evicted incarnation', () => {
   test('is DOWN at once, by order, whatever it was', () => {
     const { apply } = serving();
-    expect(apply(action('evict', { reason: 'bad disk (by ada)' }))).toMatchObject({
+    expect(apply(action('evict', { reason: { kind: 'text', text: 'bad disk (by ada)' } }))).toMatchObject({
       change: {
         kind: 'transition',
         from: 'HEALTHY',
@@ -154,7 +154,11 @@ describe('an evicted incarnation', () => {
     expect(apply(action('evict', { atUnixMs: T0 + 5000 }))).toMatchObject({
       change: {
         kind: 'updated',
-        member: { status: 'DOWN', changedAtUnixMs: T0, reason: 'evict: new kernel (by ada)' },
+        member: {
+          status: 'DOWN',
+          changedAtUnixMs: T0,
+          reasonFacts: { kind: 'operator', action: 'evict', by: 'ada', comment: 'new kernel' },
+        },
       },
     });
     expect(report(command('join', { seq: 21 }))).toBe('evicted');
@@ -207,7 +211,12 @@ test.each(['down', 'left'] as const)(
     report(command(end));
     expect(apply(action('forget'))).toMatchObject({
       kind: 'changed',
-      change: { kind: 'updated', ordinal: 0, reason: 'forget: new kernel (by ada)', member: { nodeId: 'a' } },
+      change: {
+        kind: 'updated',
+        ordinal: 0,
+        reasonFacts: { kind: 'operator', action: 'forget', by: 'ada', comment: 'new kernel' },
+        member: { nodeId: 'a' },
+      },
       also: [{ kind: 'removed', ordinal: 1, nodeId: 'a' }],
     });
     expect(membership.member('a')).toBeUndefined();
@@ -237,7 +246,13 @@ test('nobody is forgotten by order before version 2 of the agreed state', () => 
 
 test('a note is an event about a member of any status, and changes nothing else', () => {
   const { membership, apply, report } = serving();
-  const note = { kind: 'note', nodeId: 'a', term: 1, atUnixMs: T0, reason: 'it was removed' } as const;
+  const note = {
+    kind: 'note',
+    nodeId: 'a',
+    term: 1,
+    atUnixMs: T0,
+    reason: { kind: 'text', text: 'it was removed' } as const,
+  } as const;
   apply(command('down'));
   expect(report(note)).toBe('not-yet');
   membership.raise(3);

@@ -3,6 +3,7 @@
  * action that would change nothing is rejected as `already`.
  */
 import type { MemberMark } from '@muster/contracts';
+import { reasonFields } from '@muster/wording';
 import type { NoteCommand, OperatorCommand, ReviewCommand, VerifyCommand } from './command.js';
 import { withMark, withoutFailing, withoutMarks } from './marks.js';
 import { isGone, type Member } from './member.js';
@@ -64,14 +65,21 @@ export function afterAction(
 }
 
 /** DOWN permanently. A member that was DOWN already keeps that time, and can no longer refute the verdict. */
-function evicted(member: Member, { reason, atUnixMs }: OperatorCommand, { index, term }: At): Member {
+function evicted(member: Member, { reason, atUnixMs }: OperatorCommand, { index, term, wording }: At): Member {
   const { record } = member;
   const changedAtUnixMs = record.status === 'DOWN' ? record.changedAtUnixMs : atUnixMs;
   return {
     ...member,
     standing: null,
     isEvicted: true,
-    record: { ...withoutFailing(record), status: 'DOWN', reason, changedAtUnixMs, index, term },
+    record: {
+      ...withoutFailing(record),
+      status: 'DOWN',
+      ...reasonFields(reason, wording),
+      changedAtUnixMs,
+      index,
+      term,
+    },
   };
 }
 

@@ -2,7 +2,7 @@ import { applying, command, action, profile, rules, T0 } from '../testing/fixtur
 import type { Command, Registered } from './command.js';
 import { Membership } from './membership.js';
 
-const base = { term: 1, atUnixMs: T0, nodeId: 'a', reason: 'asked' };
+const base = { term: 1, atUnixMs: T0, nodeId: 'a', reason: { kind: 'text', text: 'asked' } as const };
 const check = {
   name: 'http',
   url: 'http://127.0.0.1:8082/health',

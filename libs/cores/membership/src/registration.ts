@@ -3,6 +3,7 @@
  * about it go through `transition.ts`.
  */
 import type { Failing, MemberRecord } from '@muster/contracts';
+import { faultFields, reasonFields } from '@muster/wording';
 import type { Registered, RegistrationCommand } from './command.js';
 import { withMark, withoutFailing, withoutMarks } from './marks.js';
 import { isGone, type Member } from './member.js';
@@ -14,7 +15,7 @@ type Register = Extract<RegistrationCommand, { kind: 'register' }>;
 
 /** As in the incarnations of agents, so that either can follow the other. */
 const INCARNATIONS_PER_MS = 1024;
-const UNCHECKED = { cause: 'check', detail: 'it has not passed its checks yet', isTotal: true, isOut: true } as const;
+const UNCHECKED = { cause: 'check', isTotal: true, isOut: true } as const;
 
 /** For a member that does not count its own starts. `latest`: the highest one known, or 0. */
 export const incarnationAfter = (latest: number, nowUnixMs: number): number =>
@@ -65,14 +66,14 @@ function register(rules: MembershipRules, member: Member | undefined, command: R
   const before = member === undefined ? undefined : outOfMaintenance(member);
   const next = transition(rules, before, { ...command, kind: 'join', incarnation, seq: 0 }, at);
   if (next.kind !== 'next') return next;
-  const failing: Failing = { ...UNCHECKED, sinceUnixMs: atUnixMs };
+  const failing: Failing = { ...UNCHECKED, ...faultFields({ kind: 'unchecked' }, at.wording), sinceUnixMs: atUnixMs };
   return changed({ ...next.member, registration }, { checked, ...(checked.checks.length > 0 && { failing }) }, at);
 }
 
 function deregistered(member: Member, { reason, atUnixMs }: RegistrationCommand, at: At): Next {
   const { registration: _, record, ...rest } = outOfMaintenance(member);
   const ended = { ...rest, standing: null, record: withoutFailing(record) };
-  return changed(ended, { status: 'LEFT', reason, changedAtUnixMs: atUnixMs }, at);
+  return changed(ended, { status: 'LEFT', ...reasonFields(reason, at.wording), changedAtUnixMs: atUnixMs }, at);
 }
 
 /** An operator's cordon stays. */

@@ -24,7 +24,8 @@ function service(size: number, version = 2) {
     join,
     down,
     goes: (nodeId: string, ms: number) => apply(down(nodeId, ms)),
-    reap: (nodeId: string, ms: number) => said(apply(command('reap', { ...at(ms), nodeId, reason: 'replaced' }))),
+    reap: (nodeId: string, ms: number) =>
+      said(apply(command('reap', { ...at(ms), nodeId, reason: { kind: 'text', text: 'replaced' } }))),
     reapable: (ms: number) => membership.reapable(T0 + ms).map(({ record }) => record.nodeId),
   };
 }
@@ -116,7 +117,7 @@ test('the rules of version 1 are those of the first release; with version 2 the 
     kind: 'rules',
     term: 1,
     atUnixMs: T0 + index,
-    reason: 'settings',
+    reason: { kind: 'text', text: 'settings' },
     rules: rulesIn(membership.stateVersion, rules),
   });
   membership.apply({ index: 1, term: 1, command: propose(1) });

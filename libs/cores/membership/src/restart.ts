@@ -7,7 +7,7 @@
 import type { SingleCommand } from './command.js';
 import type { Member } from './member.js';
 
-const REASON = 'ended while no coordinator was running';
+const REASON = { kind: 'ended-unwatched' } as const;
 
 /** True if all the members announced their end. Call it before the commands of `settleAfterRestart` apply. */
 export const haveAllLeft = (members: readonly Member[]): boolean =>

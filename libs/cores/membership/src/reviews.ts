@@ -1,8 +1,8 @@
 /** What the leader proposes so that the agreed state knows which members have shown a token. Reads no clock. */
-import type { Exclusion } from '@muster/contracts';
+import type { Exclusion, Reason } from '@muster/contracts';
 import type { Command, ReviewCommand, SingleCommand } from './command.js';
 import { exclusionOf, type Identity, isSameIdentity } from './exclusion.js';
-import { formatExclusionChange } from './exclusion-book.js';
+import { exclusionReason } from './exclusion-book.js';
 import { isGone, type Member, type TokenState } from './member.js';
 import type { Membership } from './membership.js';
 
@@ -88,10 +88,9 @@ export class Reviews {
   }
 }
 
-function reasonOf(member: Member, token: TokenState | undefined, excluded: Exclusion | undefined): string {
-  if (token === member.token && excluded?.detail === member.record.excluded?.detail)
-    return 'its environment is judged again, because the rules have changed';
-  return token === 'shown' && excluded === undefined ? 'has shown its token' : formatExclusionChange({ excluded });
+function reasonOf(member: Member, token: TokenState | undefined, excluded: Exclusion | undefined): Reason {
+  if (token === member.token && excluded?.detail === member.record.excluded?.detail) return { kind: 'rejudged' };
+  return token === 'shown' && excluded === undefined ? { kind: 'token-shown' } : exclusionReason({ excluded });
 }
 
 /**

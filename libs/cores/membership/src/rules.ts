@@ -1,4 +1,5 @@
 /** Rules of membership that every replica must share: the same commands under other rules give another state. */
+import type { Wording } from '@muster/wording';
 
 export interface MembershipRules {
   /** Consecutive beats that a node unknown so far needs to be HEALTHY. Count, >= 1. Default 3. */
@@ -37,6 +38,14 @@ export interface MembershipRules {
   readonly historyMax: number;
   /** Maximum of unpublished changes; beyond it, the oldest are dropped and counted. Default 25000. */
   readonly outboxMax: number;
+}
+
+/** What is up to the process that holds the state. */
+export interface MembershipOptions {
+  /** No replica applies the same entries, so the rules on addresses and exclusions need not wait for a version. */
+  readonly isAppliedOnce?: boolean;
+  /** Makes the sentences that records carry beside their facts. No rule reads them. Default: plain words. */
+  readonly wording?: Wording;
 }
 
 const MINUTE_MS = 60_000;

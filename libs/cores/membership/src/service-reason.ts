@@ -1,4 +1,5 @@
 /** The reason for the state of a service, for people. */
+import { cutToLength, faultDetailOf, formatFailedCheck, formatFault, hasOldFigures } from '@muster/wording';
 import { isGone } from './member.js';
 import type { Role, ServiceMember } from './service-role.js';
 import { isInRotation } from './service-takers.js';
@@ -11,13 +12,15 @@ export interface ServiceFacts {
   readonly servingCount: number;
 }
 
+export interface ServiceReasonOptions {
+  /** False leaves out the figures of marks, which are never renewed. Default: true. */
+  readonly hasFigures?: boolean;
+}
+
 type WithRole = readonly [ServiceMember, Role];
 
-/** The limit of the schema. Characters. */
-const LENGTH_MAX = 512;
 const CAUSES_MAX = 3;
 const NAMES_MAX = 3;
-const FAILED_CHECK = /^it fails (the check .*)$/s;
 const SEVERAL: ReadonlyMap<string, string> = new Map([
   ['unreached', 'cannot be reached by any gateway'],
   ['stuck', 'have a stuck consumer'],
@@ -25,7 +28,14 @@ const SEVERAL: ReadonlyMap<string, string> = new Map([
   ['slow', 'answer slowly'],
 ]);
 
-export function serviceReason({ members, faulty, expectedCount, servingCount }: ServiceFacts): string {
+/** Says what a member fails at, without the figures of the time of its mark. */
+const WITHOUT_FIGURES: ReadonlyMap<string, string> = new Map([
+  ['errors', 'its requests are failing'],
+  ['slow', 'it is much slower than the other members'],
+]);
+
+export function serviceReason(facts: ServiceFacts, { hasFigures = true }: ServiceReasonOptions = {}): string {
+  const { members, faulty, expectedCount, servingCount } = facts;
   if (expectedCount === 0 && members.some(({ excluded, status }) => excluded !== undefined && !isGone(status)))
     return 'only members of another environment are running';
   if (expectedCount === 0)
@@ -41,10 +51,10 @@ export function serviceReason({ members, faulty, expectedCount, servingCount }: 
     return expectedCount === 1 ? 'its only member serves' : `${allOf(expectedCount)} serve`;
   }
   const groups = [...Map.groupBy(faulty, causeOf).values()] as [ServiceMember, ...ServiceMember[]][];
-  const named = groups.slice(0, CAUSES_MAX).map((group) => clauseOf(group, expectedCount));
+  const named = groups.slice(0, CAUSES_MAX).map((group) => clauseOf(group, expectedCount, hasFigures));
   const restCount = groups.slice(CAUSES_MAX).flat().length;
   const text = [...named, ...(restCount === 0 ? [] : [`${restCount} more for other reasons`])].join('; ');
-  return text.length <= LENGTH_MAX ? text : `${text.slice(0, LENGTH_MAX - 1).toWellFormed()}…`;
+  return cutToLength(text);
 }
 
 /** Members that do not serve come first. Ties go by node id, without a locale, so that all replicas agree. */
@@ -54,8 +64,8 @@ export function worstFirst([one, role]: WithRole, [other, otherRole]: WithRole):
 
 /** Members with the same cause share a clause. Failed checks are told apart by their names. */
 function causeOf(member: ServiceMember): string {
-  const { cause = '', detail = '' } = member.failing ?? {};
-  return conditionText(member) ?? `${cause} ${FAILED_CHECK.exec(detail)?.[1]?.split(': ')[0] ?? ''}`;
+  const { cause = '', detailFacts } = member.failing ?? {};
+  return conditionText(member) ?? `${cause} ${detailFacts?.kind === 'check' ? detailFacts.name : ''}`;
 }
 
 /** What follows "is" or "are"; null if the mark `failing` says it better. */
@@ -66,19 +76,24 @@ function conditionText({ status, marks = [], failing, excluded }: ServiceMember)
   return failing === undefined ? status : null;
 }
 
-function clauseOf(group: readonly [ServiceMember, ...ServiceMember[]], expectedCount: number): string {
+function clauseOf(
+  group: readonly [ServiceMember, ...ServiceMember[]],
+  expectedCount: number,
+  hasFigures: boolean,
+): string {
   const [first] = group;
+  const { nodeId, failing } = first;
+  const isAlone = group.length === 1;
+  const subject = isAlone ? nodeId : subjectOf(group, expectedCount);
   const text = conditionText(first);
-  const { cause = '', detail = '' } = first.failing ?? {};
-  const check = FAILED_CHECK.exec(detail)?.[1];
-  if (group.length === 1) {
-    if (text !== null) return `${first.nodeId} is ${text}`;
-    return check === undefined ? `${first.nodeId}: ${detail}` : `${first.nodeId} fails ${check}`;
-  }
-  const subject = subjectOf(group, expectedCount);
-  if (text !== null) return `${subject} are ${text}`;
-  if (check !== undefined) return `${subject} fail ${check}`;
-  return `${subject} ${SEVERAL.get(cause) ?? 'are failing'} (${first.nodeId}: ${detail})`;
+  if (text !== null || failing === undefined) return `${subject} ${isAlone ? 'is' : 'are'} ${text}`;
+  const fault = faultDetailOf(failing);
+  if (fault.kind === 'check') return `${subject} ${isAlone ? 'fails' : 'fail'} ${formatFailedCheck(fault)}`;
+  const several = `${subject} ${SEVERAL.get(failing.cause) ?? 'are failing'}`;
+  const vague = hasFigures ? undefined : WITHOUT_FIGURES.get(failing.cause);
+  if (vague !== undefined) return isAlone ? `${nodeId}: ${vague}` : several;
+  const example = `${nodeId}: ${hasOldFigures(fault) ? 'when it began to fail, ' : ''}${formatFault(fault)}`;
+  return isAlone ? example : `${several} (${example})`;
 }
 
 function subjectOf(group: readonly ServiceMember[], expectedCount: number): string {

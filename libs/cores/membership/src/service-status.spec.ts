@@ -1,4 +1,5 @@
 import type { Failing, MemberStatus } from '@muster/contracts';
+import { faultFields } from '@muster/wording';
 import { applying, command, memberIn, action, rules, said, T0 } from '../testing/fixtures.js';
 import type { Command, Fault } from './command.js';
 import { Membership } from './membership.js';
@@ -6,11 +7,21 @@ import { changesOf } from './outcome.js';
 import type { ServiceMember } from './service-role.js';
 import { servicesOf } from './service-status.js';
 
-const CHECK: Fault = { cause: 'check', detail: 'it fails the check database: refused', isTotal: true, isOut: true };
-const ERRORS: Fault = { cause: 'errors', detail: 'it answered 31 % with 500', isTotal: false, isOut: false };
+const CHECK: Fault = {
+  cause: 'check',
+  detailFacts: { kind: 'check', name: 'database', detail: 'refused' },
+  isTotal: true,
+  isOut: true,
+};
+const ERRORS: Fault = {
+  cause: 'errors',
+  detailFacts: { kind: 'errors', share: 0.31, count: 90, status: 500, windowMs: 9000 },
+  isTotal: false,
+  isOut: false,
+};
 const failing = (fault: Fault): Partial<ServiceMember> & { failing: Failing } => ({
   status: 'DEGRADED',
-  failing: { ...fault, sinceUnixMs: T0 },
+  failing: { ...fault, ...faultFields(fault.detailFacts), sinceUnixMs: T0 },
 });
 
 const URL = 'http://10.0.0.1:80';
@@ -37,8 +48,16 @@ test.each<[string, Given[], string]>([
   ['all have a low score', ['DEGRADED', 'DEGRADED'], 'impaired: both members are DEGRADED'],
   ['one is dead', ['HEALTHY', 'DOWN'], 'impaired: n2 is DOWN'],
   ['one fails a check', ['HEALTHY', failing(CHECK)], 'impaired: n2 fails the check database: refused'],
-  ['the only one fails some requests', [failing(ERRORS)], 'impaired: n1: it answered 31 % with 500'],
-  ['causes differ', [failing(ERRORS), 'DOWN', 'DOWN'], 'impaired: n2 and n3 are DOWN; n1: it answered 31 % with 500'],
+  [
+    'the only one fails some requests',
+    [failing(ERRORS)],
+    'impaired: n1: when it began to fail, it returned 500 for 31% of 90 requests within 9 s',
+  ],
+  [
+    'causes differ',
+    [failing(ERRORS), 'DOWN', 'DOWN'],
+    'impaired: n2 and n3 are DOWN; n1: when it began to fail, it returned 500 for 31% of 90 requests within 9 s',
+  ],
   ['all fail a check', Array(3).fill(failing(CHECK)), 'down: all 3 members fail the check database: refused'],
   ['all have left', ['LEFT', 'LEAVING'], 'down: its members have shut down'],
   [
@@ -62,7 +81,7 @@ test.each<[string, Given[], string]>([
 
 test('reason and names stay within their limits in a large outage', () => {
   const given = Array.from({ length: 50 }, (_, at) =>
-    failing({ ...CHECK, detail: `it fails the check c${at}: ${'😀'.repeat(200)}` }),
+    failing({ ...CHECK, detailFacts: { kind: 'check', name: `c${at}`, detail: '😀'.repeat(200) } }),
   );
   const [service] = servicesOf(membersOf(given));
   expect(service).toMatchObject({ faultyCount: 50, faultyNodeIds: { length: 10 } });

@@ -6,7 +6,7 @@
  * member is down even after an orderly shutdown, because its callers get no answer either way.
  */
 import type { Brake, ServiceState, ServiceStatus } from '@muster/contracts';
-import { serviceReason, worstFirst } from './service-reason.js';
+import { serviceReason, type ServiceReasonOptions, worstFirst } from './service-reason.js';
 import { noRoles, type Role, type RoleCounts, type Roles, rolesOf, type ServiceMember } from './service-role.js';
 import { takersOf } from './service-takers.js';
 
@@ -17,11 +17,12 @@ const RANKS: Readonly<Record<ServiceState, number>> = { down: 0, impaired: 1, se
 export function servicesOf(
   members: Iterable<ServiceMember>,
   brakes: readonly Pick<Brake, 'nodeIds'>[] = [],
+  options?: ServiceReasonOptions,
 ): ServiceStatus[] {
   return [...Map.groupBy(members, ({ service }) => service)]
     .map(([name, own]): ServiceStatus => {
       const takers = takersOf(own, brakes);
-      return { ...serviceStatusOf(name, rolesOf(own, takers)), takingCount: takers.length };
+      return { ...serviceStatusOf(name, rolesOf(own, takers), options), takingCount: takers.length };
     })
     .sort(
       (a, b) =>
@@ -30,7 +31,7 @@ export function servicesOf(
 }
 
 /** The result does not depend on the order of the members. */
-export function serviceStatusOf(name: string, roles: Roles): ServiceStatus {
+export function serviceStatusOf(name: string, roles: Roles, options?: ServiceReasonOptions): ServiceStatus {
   const members = [...roles.keys()];
   const counts = countRoles(roles);
   const state = serviceStateOf(counts);
@@ -43,7 +44,7 @@ export function serviceStatusOf(name: string, roles: Roles): ServiceStatus {
   return {
     name,
     state,
-    reason: serviceReason({ members, faulty, ...figures }),
+    reason: serviceReason({ members, faulty, ...figures }, options),
     ...figures,
     faultyCount: faulty.length,
     faultyNodeIds: faulty.slice(0, NODE_IDS_MAX).map(({ nodeId }) => nodeId),

@@ -1,3 +1,4 @@
+import { reasonFields } from '@muster/wording';
 import fc from 'fast-check';
 import { applying, brake, command, many, action, profile, rules, said, T0 } from '../testing/fixtures.js';
 import { script } from '../testing/any-command.js';
@@ -11,7 +12,7 @@ const ruled = (wanted: MembershipRules): Command => ({
   kind: 'rules',
   term: 1,
   atUnixMs: T0,
-  reason: 'settings of the leader',
+  reason: { kind: 'text', text: 'settings of the leader' },
   rules: wanted,
 });
 
@@ -160,7 +161,15 @@ describe('data directories of the first version', () => {
         silenceMs: 3000,
         failure: null,
       },
-      { kind: 'updated', index: 4, term: 1, ordinal: 0, atUnixMs: T0, member, reason: 'silent' },
+      {
+        kind: 'updated',
+        index: 4,
+        term: 1,
+        ordinal: 0,
+        atUnixMs: T0,
+        member,
+        ...reasonFields({ kind: 'text', text: 'silent' }),
+      },
       { kind: 'removed', index: 7, term: 2, ordinal: 0, atUnixMs: 0, nodeId: 'b' },
     ]);
     expect(restored.brakes()).toEqual([]);
@@ -186,7 +195,14 @@ describe('data directories of the first version', () => {
 
   test('entries of their logs are read: nodes had no probe port, a suspect was silent', () => {
     const { membership, apply } = applying();
-    const about = { term: 1, atUnixMs: T0, nodeId: 'a', incarnation: 5, seq: 20, reason: 'x' };
+    const about = {
+      term: 1,
+      atUnixMs: T0,
+      nodeId: 'a',
+      incarnation: 5,
+      seq: 20,
+      reason: { kind: 'text', text: 'x' } as const,
+    };
     const written = [
       { ...about, kind: 'join', profile: oldProfile },
       { ...about, kind: 'describe', profile: { ...oldProfile, zone: 'other' } },

@@ -1,5 +1,6 @@
 /** The whole state as plain data, and how older snapshots and entries are read. */
 import type { MemberRecord } from '@muster/contracts';
+import { reasonOf } from '@muster/wording';
 import type { AgreedTime } from './agreed-clock.js';
 import type { BrakeState } from './brakes.js';
 import type { Change } from './change.js';
@@ -107,6 +108,7 @@ function changeOf(change: ChangeV1): Change {
         atUnixMs: change.member.changedAtUnixMs,
         member: recordOf(change.member),
         reason: change.member.reason,
+        reasonFacts: reasonOf(change.member),
       };
     case 'removed':
       // The time of forgetting was not stored, and is never published.

@@ -1,12 +1,20 @@
 import type { MemberStatus } from '@muster/contracts';
 import { MEMBER_STATUSES } from '@muster/contracts';
+import { PLAIN_WORDS } from '@muster/wording';
 import { command, memberIn, action, rules, type Said, T0 } from '../testing/fixtures.js';
 import { FAILURE_CLASSES, type MemberCommand, type OperatorCommand } from './command.js';
 import type { Member } from './member.js';
 import { afterAction } from './operator.js';
 import { type At, transition } from './transition.js';
 
-const at: At = { index: 9, term: 1, agreedMs: T0, unixMs: (agreedMs) => agreedMs, holds: () => true };
+const at: At = {
+  index: 9,
+  term: 1,
+  agreedMs: T0,
+  unixMs: (agreedMs) => agreedMs,
+  holds: () => true,
+  wording: PLAIN_WORDS,
+};
 
 /** Status after the command, or the kind of the rejection. */
 function after(status: MemberStatus, kind: Kind, said: Said = {}): string {

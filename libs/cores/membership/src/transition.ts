@@ -4,6 +4,7 @@
  * JOINING. Brakes are checked in `membership.ts`.
  */
 import type { MemberMark, MemberRecord, MemberStatus } from '@muster/contracts';
+import { faultFields, reasonFields, type Wording } from '@muster/wording';
 import { afterBeats, afterFailure, recentFailures, withFailure } from './admission.js';
 import type { MemberCommand } from './command.js';
 import { CHARGE_FAILURE, CHARGE_STALLED, charged, over, penaltyAt, reusableAtMs } from './damping.js';
@@ -28,6 +29,7 @@ export interface At {
   readonly unixMs: (agreedMs: number) => number;
   /** Whether the rules of a state version apply to the entry. */
   readonly holds: (stateVersion: number) => boolean;
+  readonly wording: Wording;
 }
 
 /** The state version from which a record says that its member's event loop is blocked. */
@@ -100,9 +102,11 @@ export function transition(rules: MembershipRules, member: Member | undefined, c
 }
 
 /** A mark that changes its cause or its figures keeps the time at which the trouble began. */
-function marked(member: Member, command: Extract<MemberCommand, { kind: 'mark' }>, { index, term }: At): Member {
+function marked(member: Member, command: Extract<MemberCommand, { kind: 'mark' }>, at: At): Member {
   const sinceUnixMs = member.record.failing?.sinceUnixMs ?? command.atUnixMs;
-  const mark = command.failing === null ? {} : { failing: { ...command.failing, sinceUnixMs } };
+  const { failing: fault } = command;
+  const { index, term, wording } = at;
+  const mark = fault && { failing: { ...fault, ...faultFields(fault.detailFacts, wording), sinceUnixMs } };
   return { ...member, seq: command.seq, record: { ...withoutFailing(member.record), ...mark, index, term } };
 }
 
@@ -186,7 +190,7 @@ interface Past {
 
 function joined(
   { nodeId, incarnation, reason, profile, atUnixMs, seq }: Join,
-  { index, term }: At,
+  { index, term, wording }: At,
   { marks, ...past }: Past,
 ): Extract<Next, { kind: 'next' }> {
   const record: MemberRecord = {
@@ -194,7 +198,7 @@ function joined(
     nodeId,
     incarnation,
     status: 'JOINING',
-    reason,
+    ...reasonFields(reason, wording),
     ...profile,
     marks,
     changedAtUnixMs: atUnixMs,
@@ -260,7 +264,7 @@ function moved(member: Member, command: MemberCommand, at: At, status: MemberSta
     ...(isGone(status) ? withoutFailing(before) : before),
     ...(isBlocked && { eventLoopBlockedMs: command.eventLoopBlockedMs }),
     status,
-    reason: command.reason,
+    ...reasonFields(command.reason, at.wording),
     changedAtUnixMs: command.atUnixMs,
     index: at.index,
     term: at.term,

@@ -49,7 +49,7 @@ const ofRules = fc
     kind: 'rules',
     term: 1,
     atUnixMs,
-    reason: 'settings',
+    reason: { kind: 'text', text: 'settings' },
     rules: { ...rules, joiningBeats, historyMax: 8, outboxMax: 20 },
   }));
 

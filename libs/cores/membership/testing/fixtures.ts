@@ -1,5 +1,5 @@
 /** Members and commands for tests, with defaults that can be overridden. */
-import type { MemberStatus } from '@muster/contracts';
+import type { MemberStatus, Reason } from '@muster/contracts';
 import type { Change } from '../src/change.js';
 import type {
   BrakeCommand,
@@ -60,7 +60,7 @@ export interface Said {
   readonly seq?: number;
   readonly term?: number;
   readonly atUnixMs?: number;
-  readonly reason?: string;
+  readonly reason?: Reason;
   readonly to?: 'HEALTHY' | 'DEGRADED';
   readonly cause?: SuspectCause;
   readonly failure?: FailureClass;
@@ -71,7 +71,7 @@ export function command(
   kind: MemberCommand['kind'],
   { to = 'DEGRADED', cause = 'silence', failure = 'unreachable', ...said }: Said = {},
 ): MemberCommand {
-  const about = { term: 1, atUnixMs: T0, nodeId: 'a', incarnation: 5, seq: 20, reason: kind, ...said };
+  const about = { term: 1, atUnixMs: T0, nodeId: 'a', incarnation: 5, seq: 20, reason: note(kind), ...said };
   switch (kind) {
     case 'join':
     case 'describe':
@@ -82,7 +82,7 @@ export function command(
       return {
         ...about,
         kind,
-        failing: { cause: 'check', detail: 'it fails the check db', isTotal: true, isOut: true },
+        failing: { cause: 'check', detailFacts: { kind: 'check', name: 'db', detail: '' }, isTotal: true, isOut: true },
       };
     case 'suspect':
       return { ...about, kind, cause, silenceMs: 3000 };
@@ -103,15 +103,31 @@ export function joinFrom(zone: string, said: Said = {}): MemberCommand {
 }
 
 export function action(kind: OperatorCommand['kind'], said: Partial<OperatorCommand> = {}): OperatorCommand {
-  return { term: 1, atUnixMs: T0, nodeId: 'a', reason: `${kind}: new kernel (by ada)`, ...said, kind };
+  return {
+    term: 1,
+    atUnixMs: T0,
+    nodeId: 'a',
+    reason: { kind: 'operator', action: kind, by: 'ada', comment: 'new kernel' },
+    ...said,
+    kind,
+  };
 }
 
 export function brake(nodeIds: readonly string[], said: Partial<BrakeCommand> = {}): BrakeCommand {
-  return { kind: 'brake', term: 1, atUnixMs: T0, zone: null, nodeIds, reason: 'many at once', holdMs: 60_000, ...said };
+  return {
+    kind: 'brake',
+    term: 1,
+    atUnixMs: T0,
+    zone: null,
+    nodeIds,
+    reason: note('many at once'),
+    holdMs: 60_000,
+    ...said,
+  };
 }
 
 export function release(said: Partial<ReleaseCommand> = {}): ReleaseCommand {
-  return { kind: 'release', term: 1, atUnixMs: T0, zone: null, reason: 'they beat again', ...said };
+  return { kind: 'release', term: 1, atUnixMs: T0, zone: null, reason: { kind: 'most-back' }, ...said };
 }
 
 export function many(...commands: readonly SingleCommand[]): ManyCommand {
@@ -155,3 +171,6 @@ function named(change: Change): string {
       return change.step;
   }
 }
+
+/** A reason on which no rule depends. */
+export const note = (text: string): Reason => ({ kind: 'text', text });

@@ -73,7 +73,7 @@ describe('the mark of a member that has stalled during a slowdown', () => {
   function overload(): Orders {
     const orders = new Orders(1, 1);
     orders.work(query(2, { cpuMs: 700 }), 70);
-    orders.set('orders-1', 'SUSPECT', 'its main loop has not moved for 0.7 s', { marks: ['damped'] });
+    orders.set('orders-1', 'SUSPECT', { kind: 'blocked', forMs: 700 }, { marks: ['damped'] });
     for (let round = 0; round < 10; round++)
       for (const lagMs of [700, 0]) orders.work(query(2, { cpuMs: 700 }), 1, lagMs);
     expect(orders.told[0]).toBe(SLOW);
@@ -85,7 +85,7 @@ describe('the mark of a member that has stalled during a slowdown', () => {
     const orders = overload();
     orders.work(WELL, 120);
     expect(orders.told).toEqual([]);
-    orders.set('orders-1', 'HEALTHY', '', { marks: [] });
+    orders.set('orders-1', 'HEALTHY', undefined, { marks: [] });
     orders.work(WELL, 40);
     expect(orders.told).toEqual(['closed']);
   });

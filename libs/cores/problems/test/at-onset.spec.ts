@@ -33,7 +33,7 @@ class Shop extends World {
   }
 
   restart(nodeId: string, version = '1.0'): this {
-    this.set(nodeId, 'HEALTHY', '', { incarnation: this.nowUnixMs, tags: { version } });
+    this.set(nodeId, 'HEALTHY', undefined, { incarnation: this.nowUnixMs, tags: { version } });
     return this;
   }
 

@@ -249,7 +249,7 @@ describe('the impact', () => {
   });
 
   test('a service whose members all stall pages, and is not called down', () => {
-    world.set(['shop-1', 'shop-2'], 'SUSPECT', 'its main loop has not moved for 0.7 s', { marks: ['damped'] });
+    world.set(['shop-1', 'shop-2'], 'SUSPECT', { kind: 'blocked', forMs: 700 }, { marks: ['damped'] });
     world.run(15);
     expect(world.told).toMatchObject([
       {

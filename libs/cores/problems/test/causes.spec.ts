@@ -4,6 +4,7 @@
  * @slow
  */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
+import { crashed } from '../testing/reasons.js';
 import { CRASH, groupIn, World } from '../testing/world.js';
 import { alertsBody, edited, webhookBody } from '../src/index.js';
 
@@ -45,15 +46,20 @@ const report = (nodeIds: string[], calls: CallReport[], routes: RouteReport[] = 
 const titles = (): string[] => world.open.map(({ title }) => title).sort();
 const paths = (): string[] => world.open[0]?.affected?.map(({ name, through }) => `${name} < ${through}`) ?? [];
 const failCheck = (nodeIds: string[], detail: string): void =>
-  world.set(nodeIds, 'DEGRADED', '', {
-    failing: {
-      cause: 'check',
-      detail: `it fails the check ${detail}`,
-      isTotal: true,
-      isOut: true,
-      sinceUnixMs: world.nowUnixMs,
+  world.set(
+    nodeIds,
+    'DEGRADED',
+    { kind: 'text', text: '' },
+    {
+      failing: {
+        cause: 'check',
+        detail: `it fails the check ${detail}`,
+        isTotal: true,
+        isOut: true,
+        sinceUnixMs: world.nowUnixMs,
+      },
     },
-  });
+  );
 const webFails = (): void => report(of('web'), [call('http://orders:80', {})], [route('GET /', { code: '502' })]);
 const mute = (key: string): void =>
   void (world.state = edited(world.state, [{ kind: 'mute', mute: { key, untilUnixMs: 9e12, reason: '' } }]));
@@ -74,7 +80,7 @@ function crash(nodeIds: string[], error: string): void {
       { ...world.members.get(nodeId)!, isAtStart: false, cause: 'exception', error },
       world.nowUnixMs,
     );
-  world.set(nodeIds, 'DOWN', `${CRASH}; last words: ${error}`);
+  world.set(nodeIds, 'DOWN', crashed({ kind: 'exception', error }));
 }
 
 beforeEach(() => {
@@ -112,7 +118,12 @@ describe('one cause', () => {
     crash(all, 'error: terminating connection due to administrator command');
     world.run(6);
     expect(titles()).toEqual(['PostgreSQL at db:5432 dropped its connections']);
-    world.set(all, 'JOINING', 'back after DOWN', { incarnation: 9, failedAtUnixMs: world.nowUnixMs - 6000 });
+    world.set(
+      all,
+      'JOINING',
+      { kind: 'returned', after: 'DOWN' },
+      { incarnation: 9, failedAtUnixMs: world.nowUnixMs - 6000 },
+    );
     world.run(30);
     expect(titles()).toEqual(['orders and billing are recovering from the failure of PostgreSQL at db:5432']);
     world.set(all, 'HEALTHY');
@@ -122,7 +133,10 @@ describe('one cause', () => {
 
   test('health scores that are still low after a long outage belong to that outage', () => {
     databaseStops();
-    world.set(of('web'), 'DEGRADED', 'it failed 100% of 20 operations in the last 3 s');
+    world.set(of('web'), 'DEGRADED', {
+      kind: 'failing',
+      fault: { kind: 'errors', share: 1, count: 20, windowMs: 3000 },
+    });
     world.run(90);
     allWell();
     world.run(40);
@@ -322,9 +336,14 @@ describe('two causes', () => {
     const reasons = [{ nodeId: 'billing-1', reason: `offset 4 has failed 9 times: ${BUG.error}` }];
     world.facts = { ...world.facts, groups: [groupIn('stuck', { reasons, members: of('billing') })] };
     report(['billing-1'], [call(DB)], [route('handler Mail.send', { ...BUG, streakMs: 60_000 })]);
-    world.set('billing-1', 'DEGRADED', '', {
-      failing: { cause: 'errors', detail: 'it failed', isTotal: true, isOut: false, sinceUnixMs: world.nowUnixMs },
-    });
+    world.set(
+      'billing-1',
+      'DEGRADED',
+      { kind: 'text', text: '' },
+      {
+        failing: { cause: 'errors', detail: 'it failed', isTotal: true, isOut: false, sinceUnixMs: world.nowUnixMs },
+      },
+    );
     world.run(10);
     world.facts = { ...world.facts, groups: [groupIn('flowing', { lagSeconds: 30, members: ['billing-2'] })] };
     world.run(10);
@@ -453,7 +472,7 @@ describe('messages', () => {
     for (let round = 0; round < 4; round++) {
       failCheck(['web-1'], 'disk');
       world.run(8);
-      world.set('web-1', 'HEALTHY', '', { failing: undefined });
+      world.set('web-1', 'HEALTHY', undefined, { failing: undefined });
       world.run(42);
     }
     world.run(60);

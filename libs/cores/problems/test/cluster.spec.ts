@@ -21,7 +21,7 @@ test.each([
   const nodeIds = world.add('producer', 1, { tags });
   world.facts = { ...world.facts, bus: { detail: 'refused', sinceUnixMs: 0, wasUp: true, isKafka: false } };
   const failing = { cause: 'errors', detail: '', isTotal: true, isOut: false, sinceUnixMs: world.nowUnixMs };
-  world.set(nodeIds, 'DEGRADED', '', { failing });
+  world.set(nodeIds, 'DEGRADED', undefined, { failing });
   for (let second = 1; second <= 40; second++) {
     world.report(nodeIds, { results: { count: 10 * second, failed: 10 * second } });
     world.run(1);

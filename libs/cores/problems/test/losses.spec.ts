@@ -1,6 +1,7 @@
 /** Tests crashes whose reason Kubernetes reports two seconds after the member is found to be down. */
 import { reportedOf } from '@muster/report-texts';
 import { PodLookups } from '@muster/reports';
+import { crashed } from '../testing/reasons.js';
 import { CRASH, T0, World } from '../testing/world.js';
 
 const OOM =
@@ -23,7 +24,7 @@ function answer(termination: object, more: object = {}): void {
 
 function restart(): void {
   world.run(1);
-  world.set('shop-1', 'JOINING', 'back after DOWN', { incarnation: world.nowUnixMs * 1024 });
+  world.set('shop-1', 'JOINING', { kind: 'returned', after: 'DOWN' }, { incarnation: world.nowUnixMs * 1024 });
 }
 
 beforeEach(() => {
@@ -54,7 +55,7 @@ test.each([
   [{ exitCode: 1 }, {}, false, []],
 ])('a crash in an open problem is sent at once, and a kill by Kubernetes follows (%#)', (end, pod, isBack, texts) => {
   const failing = { cause: 'check', detail: 'the cache is full', sinceUnixMs: T0, isTotal: true, isOut: true };
-  world.set('shop-1', 'DEGRADED', '', { failing });
+  world.set('shop-1', 'DEGRADED', undefined, { failing });
   world.run(1);
   expect(world.sent).toEqual(['opened service/shop']);
   world.set('shop-1', 'DOWN', CRASH, { failing: undefined });
@@ -90,10 +91,10 @@ test('the next crash does not inherit the OOM kill', () => {
 });
 
 test.each([
-  ['', 137, 'It was killed by SIGKILL. Kubernetes reports: exit code 137,'],
-  ['; last words: it threw', 1, 'It threw. Kubernetes reports: exit code 1,'],
+  [undefined, 137, 'It was killed by SIGKILL. Kubernetes reports: exit code 137,'],
+  [{ kind: 'text', text: 'it threw' } as const, 1, 'It threw. Kubernetes reports: exit code 1,'],
 ])('an exit code is shown only if there are no last words (%#)', (words, exitCode, text) => {
-  world.set('shop-1', 'DOWN', CRASH + words);
+  world.set('shop-1', 'DOWN', crashed(words));
   answer({ exitCode });
   expect(world.open[0]?.reason).toContain(text);
 });

@@ -4,6 +4,7 @@
  * @slow
  */
 import type { Failures, Results } from '@muster/contracts';
+import { faultFields } from '@muster/explain';
 import { dependenciesOf } from '@muster/report-texts';
 import { CRASH, groupIn, World } from '../testing/world.js';
 
@@ -161,12 +162,12 @@ describe('the last consumer leaves', () => {
 test('a check belongs to the call on which it fails, whatever it is called', () => {
   const failing = {
     cause: 'check',
-    detail: 'it fails the check ready: no',
+    ...faultFields({ kind: 'check', name: 'ready', detail: 'no' }),
     isTotal: true,
     isOut: true,
     sinceUnixMs: world.nowUnixMs,
   } as const;
-  world.set('stock-1', 'DEGRADED', '', { failing });
+  world.set('stock-1', 'DEGRADED', undefined, { failing });
   stock({ failedChecks: [{ name: 'ready', via: DB }], calls: [{ to: DB, n: 20, ms: 1, failures: failures() }] });
   expect(after(6)).toEqual(['MongoDB at db:27017 is timing out > stock']);
 });

@@ -32,7 +32,7 @@ test('a service that is down is that problem alone', () => {
   world.set('billing-1', 'DOWN', CRASH);
   world.run(600);
   world.isStopped = false;
-  world.set('billing-1', 'HEALTHY', '', { incarnation: 9 });
+  world.set('billing-1', 'HEALTHY', undefined, { incarnation: 9 });
   world.run(300);
   expect(world.sent).toEqual(['opened service/billing', 'closed service/billing']);
 });

@@ -6,6 +6,7 @@
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
 import { dueNotifications } from '../src/index.js';
 import { chooseSymptomConditionId, type TrackedProblem } from '../src/state/conditions.js';
+import { crashed } from '../testing/reasons.js';
 import { TimedWorld } from '../testing/timed-world.js';
 import { CRASH, SETTINGS, World } from '../testing/world.js';
 
@@ -215,7 +216,7 @@ test.each([
     { ...world.members.get('mail-1')!, isAtStart: false, cause: 'exit', code: 1 },
     world.nowUnixMs,
   );
-  world.set('mail-1', 'DOWN', `${CRASH}; last words: it exited with code 1`);
+  world.set('mail-1', 'DOWN', crashed({ kind: 'exit', code: 1 }));
   world.run(seconds);
   report([], 10, [{ to: DB, n: 20, ms: 1, failures }]);
   expect(world.open.map(({ key }) => key).sort()).toEqual(keys);

@@ -1,6 +1,7 @@
 /** Tests causes that follow from the class of a failure, and from the call on which an agent saw work fail. */
-import type { ConsumerVerdict, CallReport, Failures } from '@muster/contracts';
-import { CRASH, groupIn, World } from '../testing/world.js';
+import type { CallReport, ConsumerVerdict, Failures } from '@muster/contracts';
+import { crashed } from '../testing/reasons.js';
+import { groupIn, World } from '../testing/world.js';
 
 const [DB, API] = ['postgres://db:5432', 'https://api:443'];
 const failures = (more: Partial<Failures>) => ({
@@ -122,7 +123,7 @@ test.each([
   report([call(DB)]);
   for (const member of world.members.values())
     world.reports.takeExit({ ...member, isAtStart: false, cause: 'exception', ...ending }, world.nowUnixMs);
-  world.set([...world.members.keys()], 'DOWN', `${CRASH}; last words: ${ending.error}`);
+  world.set([...world.members.keys()], 'DOWN', crashed({ kind: 'exception', error: ending.error }));
   world.run(6);
   expect(world.sent).toEqual([`opened ${key}`]);
 });

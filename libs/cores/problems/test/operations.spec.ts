@@ -177,7 +177,7 @@ test.each([
   const usage = { upMs: 1, n: 1, ms: 1, busyMs: 1, cpuMs: 1, runQueueMs: 0, gcMs: 0 };
   const busiest = { route: 'GET /deep', n: 4, ms, busyMs: 5000 };
   world.report('site-1', { results: { count: 1, failed: 0, usage: { ...usage, busiest } } });
-  world.set('site-1', 'SUSPECT', 'its main loop has not moved for 0.7 s', { marks: ['damped'] });
+  world.set('site-1', 'SUSPECT', { kind: 'blocked', forMs: 700 }, { marks: ['damped'] });
   world.run(3);
   expect(world.open[0]!.reason.startsWith('Suspect: GET /deep')).toBe(isSuspect);
 });

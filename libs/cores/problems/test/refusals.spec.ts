@@ -19,7 +19,7 @@ describe('a handler refuses with an error that NestJS hides', () => {
 
     constructor(private readonly url = PATTERN) {
       super({ front: { 'GET /reserve': { 200: 4 }, [url]: { 200: 4 } }, rooms: { [HANDLER]: { 200: 4 } } });
-      this.set('rooms-1', 'HEALTHY', '', { tags: { 'rpc-url': `grpc://${PEER}` } });
+      this.set('rooms-1', 'HEALTHY', undefined, { tags: { 'rpc-url': `grpc://${PEER}` } });
       this.moreResults = (second, service) => ({
         ...(service === 'rooms' && { subscriptions: 'abc123' }),
         ...(second % 5 === 0 && this.countErrors(second, service)),

@@ -4,6 +4,7 @@
  * @slow
  */
 import type { Beat, CallReport, Failures } from '@muster/contracts';
+import { faultFields } from '@muster/explain';
 import { CRASH, World } from '../testing/world.js';
 
 const DB = 'postgres://db:5432';
@@ -122,7 +123,7 @@ test.each([
   }
   world.run(10);
   expect(world.open).toMatchObject([{ key: 'service/leaky' }]);
-  world.set(nodeId, 'HEALTHY', '', { tags: { version } });
+  world.set(nodeId, 'HEALTHY', undefined, { tags: { version } });
   world.run(90, 5);
   expect(world.open).toHaveLength(count);
 });
@@ -161,7 +162,7 @@ test('a heap near its limit is a warning once it has lasted, and the crash after
 });
 
 test('repeated stalls are not reported as a crash, and do not hide the full heap that causes them', () => {
-  world.set('orders-1', 'SUSPECT', 'its main loop has not moved for 0.7 s', { marks: ['damped'] });
+  world.set('orders-1', 'SUSPECT', { kind: 'blocked', forMs: 700 }, { marks: ['damped'] });
   expect(titles()).toEqual(['warning: orders-1 keeps freezing']);
   expect(world.open[0]?.advice).toContain('CPU limit');
   world.report('orders-1', { nearLimits: [{ resource: 'heap', used: 90, limit: 100 }] });
@@ -170,8 +171,9 @@ test('repeated stalls are not reported as a crash, and do not hide the full heap
 });
 
 test('a problem says that its member is ejected', () => {
-  const failing = { cause: 'errors', detail: 'it answered 500', isTotal: true, isOut: false, sinceUnixMs: 0 };
-  world.set('orders-1', 'DEGRADED', failing.detail, { failing });
+  const fault = { kind: 'errors', share: 1, count: 20, status: 500, windowMs: 1000 } as const;
+  const failing = { cause: 'errors', ...faultFields(fault), isTotal: true, isOut: false, sinceUnixMs: 0 };
+  world.set('orders-1', 'DEGRADED', { kind: 'failing', fault }, { failing });
   world.report('orders-1', { results: { count: 20, failed: 20, isEjected: true } });
   world.run(60);
   expect(world.open[0]?.reason).toContain('It answered 500. It is ejected from the Kubernetes Service');

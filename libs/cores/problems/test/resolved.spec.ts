@@ -218,7 +218,7 @@ describe('a service that is restarted to repair its crash at start', () => {
     shop.stopHeartbeats('shop-1');
     shop.set('shop-1', 'DOWN', CRASH);
     shop.run(40);
-    shop.set('shop-1', 'LEFT', 'left');
+    shop.set('shop-1', 'LEFT', { kind: 'left' });
     shop.forget('shop-1');
     shop.add('shop', 1);
     shop.serve(5);

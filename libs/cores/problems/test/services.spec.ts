@@ -1,4 +1,6 @@
 /** @slow */
+import type { FaultDetail } from '@muster/contracts';
+import { faultFields } from '@muster/explain';
 import { CRASH, SILENCE, T0, World } from '../testing/world.js';
 
 function fleet(tags = {}): World {
@@ -6,8 +8,8 @@ function fleet(tags = {}): World {
   world.add('web', 3, { tags });
   return world;
 }
-const failing = (cause: string, detail: string, sinceUnixMs = T0) => ({
-  failing: { cause, detail, isTotal: cause !== 'slow', isOut: false, sinceUnixMs },
+const failing = (fault: FaultDetail, sinceUnixMs = T0) => ({
+  failing: { cause: fault.kind, ...faultFields(fault), isTotal: fault.kind !== 'slow', isOut: false, sinceUnixMs },
 });
 
 test('a crash is sent once within 10 s, with its reason and advice, and closes when the member is steady again', () => {
@@ -38,7 +40,7 @@ test('a crash is sent once within 10 s, with its reason and advice, and closes w
       openedAtUnixMs: T0,
     },
   ]);
-  world.set('web-2', 'JOINING', 'back after DOWN');
+  world.set('web-2', 'JOINING', { kind: 'returned', after: 'DOWN' });
   world.run(40);
   expect(world.open).toMatchObject([{ kind: 'back', earlier: 'web-2 crashed', openedAtUnixMs: T0 }]);
   world.set('web-2', 'HEALTHY');
@@ -51,7 +53,7 @@ test('a crash is sent once within 10 s, with its reason and advice, and closes w
 test('a crash is sent even if the member is back before the next evaluation, or is replaced before the message', () => {
   const world = fleet();
   world.add('api', 2);
-  world.set('web-1', 'JOINING', 'back after DOWN', { failedAtUnixMs: T0 - 400 });
+  world.set('web-1', 'JOINING', { kind: 'returned', after: 'DOWN' }, { failedAtUnixMs: T0 - 400 });
   world.set('api-1', 'DOWN', CRASH);
   world.run(2);
   world.set('api-1', 'DOWN', CRASH, { isReplaced: true });
@@ -61,7 +63,7 @@ test('a crash is sent even if the member is back before the next evaluation, or 
 
 test('a member that returns long after it was replaced causes no message', () => {
   const world = fleet();
-  world.set('web-1', 'JOINING', 'back after DOWN', { failedAtUnixMs: T0 - 600_000 });
+  world.set('web-1', 'JOINING', { kind: 'returned', after: 'DOWN' }, { failedAtUnixMs: T0 - 600_000 });
   world.run(60);
   expect(world.sent).toEqual([]);
 });
@@ -71,7 +73,7 @@ test('a crash loop is one problem, and is sent again only when "is back" is no l
   for (let round = 0; round < 10; round++) {
     world.set('web-1', 'DOWN', CRASH, { marks: round > 1 ? ['damped'] : [] });
     world.run(3);
-    world.set('web-1', 'JOINING', 'back after DOWN');
+    world.set('web-1', 'JOINING', { kind: 'returned', after: 'DOWN' });
     world.run(10);
   }
   expect(world.open[0]?.title).toBe('web-1 keeps going down');
@@ -87,12 +89,17 @@ test('a crash loop is one problem, and is sent again only when "is back" is no l
 
 test.each([
   ['suspected', 'SUSPECT', SILENCE, {}],
-  ['evicted', 'DOWN', 'evicted by ada: sick', {}],
+  ['evicted', 'DOWN', { kind: 'operator', action: 'evict', by: 'ada', comment: 'sick' }, {}],
   ['cordoned and crashed', 'DOWN', CRASH, { marks: ['cordoned' as const] }],
-  ['drained', 'HEALTHY', '', { marks: ['draining' as const] }],
-  ['gone in order', 'LEFT', 'left', {}],
-  ['degraded beside healthy ones', 'DEGRADED', 'health score 40: it uses 99% of its CPU', {}],
-  ['stuck, which is a problem of its group', 'DEGRADED', '', failing('stuck', 'a consumer is stuck')],
+  ['drained', 'HEALTHY', undefined, { marks: ['draining' as const] }],
+  ['gone in order', 'LEFT', { kind: 'left' }, {}],
+  [
+    'degraded beside healthy ones',
+    'DEGRADED',
+    { kind: 'score', score: 40, symptom: { kind: 'cpu', reading: 0.99 } },
+    {},
+  ],
+  ['stuck, which is a problem of its group', 'DEGRADED', undefined, failing({ kind: 'stuck', detail: '' })],
 ] as const)('a member that is %s is no problem of its service', (_, status, reason, more) => {
   const world = fleet();
   world.set('web-1', status, reason, more as object);
@@ -105,11 +112,16 @@ test('a rollout of any length sends nothing, even with a minimum and with checks
   for (const nodeId of world.add('web', 20, { tags: { minMembers: '20' } })) {
     world.set(nodeId, 'LEAVING');
     world.run(5);
-    world.set(nodeId, 'LEFT', 'left');
+    world.set(nodeId, 'LEFT', { kind: 'left' });
     world.run(20);
-    world.set(nodeId, 'JOINING', 'back after LEFT', failing('check', 'it fails the check db', world.nowUnixMs));
+    world.set(
+      nodeId,
+      'JOINING',
+      { kind: 'returned', after: 'LEFT' },
+      failing({ kind: 'check', name: 'db', detail: '' }, world.nowUnixMs),
+    );
     world.run(20);
-    world.set(nodeId, 'HEALTHY', '', { failing: undefined });
+    world.set(nodeId, 'HEALTHY', undefined, { failing: undefined });
   }
   world.run(300);
   expect(world.sent).toEqual([]);
@@ -117,7 +129,7 @@ test('a rollout of any length sends nothing, even with a minimum and with checks
 
 test('a service that is scaled below its minimum is sent after the grace period, and the setting overrides the tag', () => {
   const world = fleet({ minMembers: '2' });
-  world.set(['web-1', 'web-2'], 'LEFT', 'left');
+  world.set(['web-1', 'web-2'], 'LEFT', { kind: 'left' });
   world.run(59);
   expect(world.open).toEqual([]);
   world.run(1);
@@ -146,12 +158,26 @@ test('the newest process sets the minimum, a tag that is no number sets none, an
 
 test('failing requests are a problem at once, but slowness, an endless start and a degraded service wait for the grace period', () => {
   const world = fleet();
-  world.set('web-1', 'DEGRADED', '', failing('errors', 'it answered 40 of 40 requests with 500'));
+  world.set(
+    'web-1',
+    'DEGRADED',
+    { kind: 'text', text: '' },
+    failing({ kind: 'errors', share: 1, count: 40, status: 500, windowMs: 10_000 }),
+  );
   world.add('slow', 2);
-  world.set('slow-1', 'DEGRADED', '', failing('slow', 'it needs 900 ms'));
+  world.set(
+    'slow-1',
+    'DEGRADED',
+    undefined,
+    failing({ kind: 'slow', latencyMs: 900, peers: { members: 1, latencyMs: 5 } }),
+  );
   world.add('new', 2);
-  world.set('new-1', 'JOINING', 'first beat', failing('check', 'it fails the check db: refused'));
-  world.set(world.add('busy', 2), 'DEGRADED', 'health score 40: it uses 99% of its CPU');
+  world.set('new-1', 'JOINING', { kind: 'first-heartbeat' }, failing({ kind: 'check', name: 'db', detail: 'refused' }));
+  world.set(world.add('busy', 2), 'DEGRADED', {
+    kind: 'score',
+    score: 40,
+    fault: { kind: 'text', text: 'it uses 99% of its CPU' },
+  });
   world.run(1);
   expect(world.open).toMatchObject([
     {
@@ -170,7 +196,12 @@ test('failing requests are a problem at once, but slowness, an endless start and
 
 test("a member's text is put on one line, without control characters, and cut", () => {
   const world = fleet();
-  world.set('web-1', 'DEGRADED', '', failing('check', `it fails the check db: a\n\u001B[2J\u202E${'😀'.repeat(600)}`));
+  world.set(
+    'web-1',
+    'DEGRADED',
+    { kind: 'text', text: '' },
+    failing({ kind: 'check', name: 'db', detail: `a\n\u001B[2J\u202E${'😀'.repeat(600)}` }),
+  );
   world.run(1);
   const reason = world.open[0]?.reason ?? '';
   expect(reason).toMatch(/^It fails the check db: a \[2J😀/);
@@ -202,8 +233,18 @@ test('a lost coordinator is sent with the margin that is left, and its closing r
 
 test('services whose checks name each other are one problem', () => {
   const world = new World();
-  world.set(world.add('orders', 2), 'DEGRADED', '', failing('check', 'it fails the check billing: not ready'));
-  world.set(world.add('billing', 2), 'DEGRADED', '', failing('check', 'it fails the check orders: not there'));
+  world.set(
+    world.add('orders', 2),
+    'DEGRADED',
+    { kind: 'text', text: '' },
+    failing({ kind: 'check', name: 'billing', detail: 'not ready' }),
+  );
+  world.set(
+    world.add('billing', 2),
+    'DEGRADED',
+    { kind: 'text', text: '' },
+    failing({ kind: 'check', name: 'orders', detail: 'not there' }),
+  );
   world.run(10);
   expect(world.open).toMatchObject([{ key: 'service/billing', severity: 'critical', affected: [{ name: 'orders' }] }]);
 });

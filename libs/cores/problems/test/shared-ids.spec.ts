@@ -10,7 +10,12 @@ function replaceProcess(): World {
   const world = new World();
   world.add('shop', 1);
   world.run(30);
-  world.set('shop-1', 'JOINING', 'restarted without a word', { incarnation: 9, failedAtUnixMs: world.nowUnixMs });
+  world.set(
+    'shop-1',
+    'JOINING',
+    { kind: 'restarted-unannounced', was: 'HEALTHY' },
+    { incarnation: 9, failedAtUnixMs: world.nowUnixMs },
+  );
   world.run(3);
   return world;
 }
@@ -19,7 +24,7 @@ test('two processes with one node id are one warning, until one of them has gone
   const world = replaceProcess();
   world.facts = { ...world.facts, sharedIds: { 'shop-1': ADDRESSES } };
   world.run(10);
-  world.set('shop-1', 'HEALTHY', '', { incarnation: 9 });
+  world.set('shop-1', 'HEALTHY', undefined, { incarnation: 9 });
   world.run(600, 10);
   world.facts = { ...world.facts, sharedIds: {} };
   world.run(120, 10);

@@ -281,10 +281,10 @@ describe('maintenance', () => {
     silence({ kind: 'expected', key: SHOP });
     silence(request);
     report(routes(), 15, [{ to, n: 0, ms: 0, overdue: 200, slow: 200 }]);
-    world.set('shop-1', 'DEGRADED', '', { failing: mark });
+    world.set('shop-1', 'DEGRADED', undefined, { failing: mark });
     report(routes(), 25, [{ to, n: 0, ms: 0, overdue: 200, slow: 200 }]);
     expect(world.open.find(({ key }) => key === SHOP)?.title).toBe('shop: GET /export returns 500');
-    world.set('shop-1', 'HEALTHY', '', { failing: undefined });
+    world.set('shop-1', 'HEALTHY', undefined, { failing: undefined });
     report(routes({ failed: 500, streak: 0, streakMs: 0, lastMs: 2000 }), 9, [{ to, n: 900, ms: 1 }]);
     report([bug('export')], 120, [{ to, n: 20, ms: 1 }]);
     expect(world.sent).toEqual([`opened ${SHOP}`]);
@@ -303,7 +303,7 @@ describe('maintenance', () => {
     report([chronic], 120);
     silence(request);
     const failing = { cause: 'errors', detail: '', isTotal: true, isOut: true, sinceUnixMs: world.nowUnixMs } as const;
-    world.set('shop-1', 'DEGRADED', '', { failing });
+    world.set('shop-1', 'DEGRADED', undefined, { failing });
     report([chronic, hung], 25, [{ to, n: 0, ms: 0, overdue: 200, slow: 200 }]);
     expect(impact()).toBe('Most requests are failing for GET /export in shop.');
   });

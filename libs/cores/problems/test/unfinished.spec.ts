@@ -1,5 +1,6 @@
 /** Checks what is told of a wrapped service whose requests end no span, or whose spans are a sample. */
 import type { EvidenceKind, RouteReport } from '@muster/contracts';
+import { faultFields } from '@muster/explain';
 import { NOT_IN_SPANS, blindTo } from '../testing/blindness.js';
 import { BUG, DB, fails, failures, REFUSED, works } from '../testing/examples/example.js';
 import { World } from '../testing/world.js';
@@ -43,8 +44,18 @@ test('requests that hang page, with what the service calls and the way to its st
 
 test('a check that fails once the queue is full does not replace the hang', () => {
   const world = play(unfinished({ class: 'timeout', code: 'hung' }), { count: 2, failed: 2 });
-  const failing = { cause: 'check', detail: 'it fails the check tcp: no connection', isTotal: true, isOut: true };
-  world.set('orders-1', 'DEGRADED', '', { failing: { ...failing, sinceUnixMs: world.nowUnixMs } });
+  const failing = {
+    cause: 'check',
+    ...faultFields({ kind: 'check', name: 'tcp', detail: 'no connection' }),
+    isTotal: true,
+    isOut: true,
+  };
+  world.set(
+    'orders-1',
+    'DEGRADED',
+    { kind: 'text', text: '' },
+    { failing: { ...failing, sinceUnixMs: world.nowUnixMs } },
+  );
   // No further request gets into the queue.
   const old = { ...unfinished({ class: 'timeout', code: 'hung', failed: 0, streakMs: 60_000, lastMs: 20_000 }), n: 0 };
   world.report('orders-1', { results: { count: 80, failed: 80, routes: [old] } });

@@ -29,7 +29,7 @@ function report(nodeId: string, call: CallReport, ofRoute?: Failures): void {
 }
 
 function start(nodeId: string, changed: Partial<Environment> = {}): void {
-  world.set(nodeId, 'HEALTHY', '', { incarnation: ++incarnation, tags: { version: '1' } });
+  world.set(nodeId, 'HEALTHY', undefined, { incarnation: ++incarnation, tags: { version: '1' } });
   world.report(nodeId, { seq: 1, environment: { ...USUAL, ...changed } });
   world.run(1);
 }

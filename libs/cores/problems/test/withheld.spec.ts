@@ -89,7 +89,7 @@ test.each<[string, Play, key: string, faultKind: string, severity: string]>([
 // oxfmt-ignore
 test.each<[string, Play]>([
   ['a staging copy beside production', (shop) => shop.add('orders', 1, inEnvironment('staging'))],
-  ['a rollout that renames the environment', (shop) => { stop(shop, 'orders'); const added = shop.add('orders', 2, inEnvironment('prod-eu')); shop.run(10); shop.set(added, 'HEALTHY', '', { excluded: undefined }); }],
+  ['a rollout that renames the environment', (shop) => { stop(shop, 'orders'); const added = shop.add('orders', 2, inEnvironment('prod-eu')); shop.run(10); shop.set(added, 'HEALTHY', { kind: "text", text: "" }, { excluded: undefined }); }],
   ['a brief refusal during a start', (shop) => { stop(shop, 'orders'); shop.refuse(); shop.run(10); shop.refusing = undefined; shop.add('orders', 2); }],
   ['a brief burst at the gateway', (shop) => { shop.shed('inflight-max'); shop.run(10); shop.shedding = undefined; }],
   ['members that are all drained', (shop) => shop.amend('orders', { marks: ['draining'] })],

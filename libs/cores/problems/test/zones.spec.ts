@@ -24,7 +24,7 @@ test('a zone of 100 members that dies within seconds is one message, and its slo
   expect(world.messages[0]!.atUnixMs - T0).toBeLessThan(10_000);
   expect(world.open).toMatchObject([{ title: 'All 100 members of zone-b are down', memberCount: 100, zone: 'zone-b' }]);
   for (let from = 0; from < 100; from += 10) {
-    world.set(lost.slice(from, from + 10), 'JOINING', 'back after DOWN');
+    world.set(lost.slice(from, from + 10), 'JOINING', { kind: 'returned', after: 'DOWN' });
     world.run(10);
     world.set(lost.slice(Math.max(0, from - 30), Math.max(0, from - 20)), 'HEALTHY');
   }

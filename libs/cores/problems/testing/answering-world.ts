@@ -98,7 +98,7 @@ export class AnsweringWorld extends World {
   /** Replaces the process of a service by a new one. */
   restart(service: string): void {
     const { nodeId, incarnation } = this.members.get(`${service}-1`)!;
-    this.set(nodeId, 'HEALTHY', '', { incarnation: incarnation + 1 });
+    this.set(nodeId, 'HEALTHY', undefined, { incarnation: incarnation + 1 });
     for (const name of Object.keys(this.rates[service]!)) this.counters.delete(service + name);
     this.restartedAt.set(service, this.second);
   }

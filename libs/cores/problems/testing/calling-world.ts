@@ -1,5 +1,5 @@
 /** Simulates members whose requests make calls, one by one in virtual time, and that report those calls as agents do. */
-import type { Beat, CallReport, Failures, Histogram, Results } from '@muster/contracts';
+import type { Beat, CallReport, Failures, Histogram, Reason, Results } from '@muster/contracts';
 import type { Watched } from '../src/index.js';
 import { World } from './world.js';
 
@@ -161,7 +161,7 @@ export class CallingWorld extends World {
     for (const nodeId of keepsOld ? [] : old) this.stop(nodeId, 'LEFT');
   }
 
-  stop(nodeId: string, status: 'LEFT' | 'DOWN', reason = ''): void {
+  stop(nodeId: string, status: 'LEFT' | 'DOWN', reason?: Reason): void {
     this.set(nodeId, status, reason);
     this.processes.delete(nodeId);
     this.stopHeartbeats(nodeId);

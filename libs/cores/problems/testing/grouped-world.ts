@@ -102,7 +102,11 @@ export class GroupedWorld extends World {
     consumer.leavesAtSecond = this.second + (tellsGroup ? 0 : consumer.sessionSeconds);
     if (consumer.agent === 'none') return;
     this.stopHeartbeats(consumer.nodeId);
-    this.set(consumer.nodeId, how === 'crashes' ? 'DOWN' : 'LEFT', how === 'crashes' ? CRASH : '');
+    this.set(
+      consumer.nodeId,
+      how === 'crashes' ? 'DOWN' : 'LEFT',
+      how === 'crashes' ? CRASH : { kind: 'text', text: '' },
+    );
   }
 
   loseHeartbeats(consumer: Consumer, seconds: number): void {

@@ -1,10 +1,12 @@
 /** Simulates a leader in virtual time. The leader evaluates the facts once a second, and notifies one receiver. */
-import type { Beat, ConsumerGroup, MemberStatus, Problem } from '@muster/contracts';
+import type { Beat, ConsumerGroup, MemberStatus, Problem, Reason } from '@muster/contracts';
+import { reasonFields } from '@muster/explain';
 import { type Facts, listed, MemoryLeader, type Watched } from '../src/index.js';
+import { crashed, silent } from './reasons.js';
 
 export const T0 = 1_700_000_000_000;
-export const CRASH = 'process is gone: connection refused';
-export const SILENCE = 'no heartbeat for 3.0 s (phi 8.0)';
+export const CRASH = crashed();
+export const SILENCE = silent(3000);
 
 export const groupIn = (state: ConsumerGroup['state'], more: Partial<ConsumerGroup> = {}): ConsumerGroup => ({
   kafka: 'main',
@@ -60,12 +62,12 @@ export class World extends MemoryLeader {
     });
   }
 
-  set(nodeIds: string | readonly string[], status: MemberStatus, reason = '', more: Partial<Watched> = {}): void {
+  set(nodeIds: string | readonly string[], status: MemberStatus, reason?: Reason, more: Partial<Watched> = {}): void {
     for (const nodeId of [nodeIds].flat())
       this.members.set(nodeId, {
         ...this.members.get(nodeId)!,
         status,
-        reason,
+        ...reasonFields(reason ?? { kind: 'text', text: '' }),
         changedAtUnixMs: this.nowUnixMs,
         ...more,
       });

@@ -1,12 +1,17 @@
 /** This file turns what one member has reported into the sentences that `muster why` prints. */
 import {
   asSentence,
+  exitOf,
   formatCount,
+  formatExit,
+  formatNearLimit,
   formatSeconds,
-  lastWordsIn,
+  formatWork,
   plain,
-  withLastWords,
-  withoutLastWords,
+  reasonFields,
+  reasonOf,
+  withExit,
+  type Wording,
 } from '@muster/explain';
 import {
   type Member,
@@ -16,9 +21,7 @@ import {
   type Report,
   type ReportsView,
   addPodToLastWords,
-  formatNearLimit,
   formatPod,
-  formatWork,
 } from '@muster/reports';
 import { formatFailure } from './targets.js';
 
@@ -46,12 +49,12 @@ function listReportedTexts(member: Member, reports: ReportsView): string[] {
  * Adds what Kubernetes reports to the reason why a member is down. This is done whenever the reason is read, because
  * Kubernetes answers only after the reason has been stored.
  */
-export function withPodLastWords<T extends Member>(member: T, reports: ReportsView | undefined): T {
+export function withPodLastWords<T extends Member>(member: T, reports: ReportsView | undefined, wording?: Wording): T {
   const pod = member.status === 'DOWN' ? reports?.findPodFacts(member) : undefined;
   if (pod === undefined) return member;
-  const lastWords = addPodToLastWords(lastWordsIn(member.reason) || undefined, pod);
+  const lastWords = addPodToLastWords(exitOf(member.reasonFacts), pod);
   if (lastWords === undefined) return member;
-  return { ...member, reason: withLastWords(withoutLastWords(member.reason), lastWords) };
+  return { ...member, ...reasonFields(withExit(reasonOf(member), lastWords), wording) };
 }
 
 /**
@@ -64,21 +67,21 @@ export function formatPodSentence(member: Member, reports: ReportsView | undefin
   const facts = pod && formatPod(pod);
   if (!facts) return '';
   const sentence = `Kubernetes reports: ${facts}.`;
-  return member.status === 'LEFT' ? `${asSentence(pod.eviction ?? '')} ${sentence}` : sentence;
+  return member.status === 'LEFT' && pod.eviction ? `${asSentence(formatExit(pod.eviction))} ${sentence}` : sentence;
 }
 
-function describeCrashes({ nodeId, service, reason, status }: Member, reports: ReportsView): string[] {
+function describeCrashes({ nodeId, service, reasonFacts, status }: Member, reports: ReportsView): string[] {
   const crashes = reports.crashes.find((series) => series.nodeId === nodeId && series.service === service);
   if (crashes?.isAtStart === true) {
     const { count, lastAgoMs, lastWords } = crashes;
     const repetition = count === 1 ? '' : `, the last of ${formatCount(count, 'crash', 'crashes')}`;
-    return [`it crashed on startup ${formatSeconds(lastAgoMs)} ago${repetition}: ${lastWords}`];
+    return [`it crashed on startup ${formatSeconds(lastAgoMs)} ago${repetition}: ${formatExit(lastWords)}`];
   }
   const earlierLastWords = reports.findEarlierLastWords(nodeId);
   if (earlierLastWords === undefined) return [];
-  const isCurrentEndExplained = status === 'LEFT' || (status === 'DOWN' && lastWordsIn(reason) !== '');
+  const isCurrentEndExplained = status === 'LEFT' || (status === 'DOWN' && exitOf(reasonFacts) !== undefined);
   if (isCurrentEndExplained) return [];
-  return [`before its restart ${formatSeconds(reports.measureAgeMs(nodeId))} ago, ${earlierLastWords}`];
+  return [`before its restart ${formatSeconds(reports.measureAgeMs(nodeId))} ago, ${formatExit(earlierLastWords)}`];
 }
 
 function describeTroubles({ blockedAt, nearLimits, routes, calls, isEjected, isStale }: Report): string[] {

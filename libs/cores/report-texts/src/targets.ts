@@ -3,12 +3,13 @@ import type { FailureClass, Failures } from '@muster/contracts';
 import {
   asSentence,
   capital,
-  plain,
   formatCount,
+  formatHandled,
   formatNames,
   formatNumber,
   formatSeconds,
   formatShort,
+  plain,
 } from '@muster/explain';
 import {
   DESTINATION,
@@ -27,7 +28,6 @@ import {
   findCommonestFailure,
   type Calls,
   type Target,
-  formatHandled,
 } from '@muster/reports';
 import { findKnownError } from './known-errors.js';
 

@@ -53,7 +53,7 @@ export {
   isRequest,
   isTarget,
 } from './ledger/routes.js';
-export { formatNearLimit, formatPod } from './processes/last-words.js';
+export { formatPod } from './processes/last-words.js';
 export {
   findLargestGroup,
   selectOutageReports,
@@ -99,7 +99,6 @@ export {
   findFailingStep,
   findCommonestFailure,
 } from './targets/target-state.js';
-export { formatWork } from './processes/work-name.js';
 export {
   type Calls,
   type Identity,
@@ -121,6 +120,5 @@ export { countCallingMembers, isAnswered, listSucceedingServices } from './targe
 export { areAllCallsKnown, listAddressesOnlyIn } from './releases/starts.js';
 export { addPodToLastWords } from './processes/last-words.js';
 export { DESTINATION } from './targets/addresses.js';
-export { formatHandled } from './processes/handled.js';
 export { isOnBehalfOfService } from './processes/shed.js';
 export { RelayedRuns } from './jobs/relayed-runs.js';

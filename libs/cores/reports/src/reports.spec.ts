@@ -1,5 +1,5 @@
-import type { Beat, Ending } from '@muster/contracts';
-import { happened } from '@muster/explain';
+import type { Beat, Ending, Reason } from '@muster/contracts';
+import { happened, reasonFields } from '@muster/explain';
 import type { Command } from '@muster/membership';
 import { Reports } from './index.js';
 
@@ -15,15 +15,15 @@ const buildBeat = (more: object = {}) =>
     vitals: { memory: 0.5 },
     ...more,
   }) as Beat;
-const explainReason = (reports: Reports, more: object = {}): string =>
+const explainReason = (reports: Reports, more: object = {}): Reason =>
   (
     reports.explained({
       ...who,
       kind: 'down',
       failure: 'crashed',
-      reason: 'process is gone',
+      reason: { kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 },
       ...more,
-    } as unknown as Command) as { reason: string }
+    } as unknown as Command) as { reason: Reason }
   ).reason;
 
 test.each<[object, Ending | null, string]>([
@@ -45,7 +45,7 @@ test.each<[object, Ending | null, string]>([
   const reports = new Reports();
   reports.takeBeat(buildBeat(beat), 0);
   if (ending !== null) reports.takeExit({ ...who, isAtStart: false, ...ending }, 0);
-  expect(happened({ from: 'HEALTHY', to: 'DOWN', reason: explainReason(reports) })).toBe(line);
+  expect(happened({ from: 'HEALTHY', to: 'DOWN', ...reasonFields(explainReason(reports)) })).toBe(line);
 });
 
 test('last words are cut to fit a record, explain a quick restart, and are not reused for the next process', () => {
@@ -55,10 +55,16 @@ test('last words are cut to fit a record, explain a quick restart, and are not r
     { ...who, isAtStart: false, cause: 'exception', error: 'e'.repeat(256), frames: 'f'.repeat(400) },
     0,
   );
-  expect(explainReason(reports)).toHaveLength(512);
+  expect(reasonFields(explainReason(reports)).reason).toHaveLength(512);
   reports.takeBeat(buildBeat({ incarnation: 2 }), 1);
-  expect(explainReason(reports, { kind: 'join', incarnation: 2, reason: 'restarted without a word' })).toContain('eee');
-  expect(explainReason(reports, { incarnation: 2 })).toBe('process is gone');
+  expect(
+    explainReason(reports, {
+      kind: 'join',
+      incarnation: 2,
+      reason: { kind: 'restarted-unannounced', was: 'HEALTHY' },
+    }),
+  ).toMatchObject({ exit: { kind: 'exception' } });
+  expect(explainReason(reports, { incarnation: 2 })).not.toHaveProperty('exit');
 });
 
 test('crashes are remembered for at most 1,000 nodes, and are forgotten after a while', () => {
@@ -70,13 +76,16 @@ test('crashes are remembered for at most 1,000 nodes, and are forgotten after a 
 
 test.each([
   [null, undefined],
-  [{ cause: 'exit', code: 2 }, 'it exited with code 2'],
-])('a process that has ignored a stop, and ends with the report %j, has the last words: %s', (ending, words) => {
+  [
+    { cause: 'exit', code: 2 },
+    { kind: 'exit', code: 2 },
+  ],
+])('a process that has ignored a stop, and ends with the report %j, has the last words %j', (ending, words) => {
   const reports = new Reports();
   reports.takeBeat(buildBeat({ hasIgnoredStop: true, vitals: { memory: 0.99 } }), 0);
   if (ending !== null) reports.takeExit({ ...who, isAtStart: false, ...ending }, 0);
   reports.takeBeat(buildBeat({ incarnation: 2 }), 1);
-  expect(reports.view(1).findEarlierLastWords('a')).toBe(words);
+  expect(reports.view(1).findEarlierLastWords('a')).toEqual(words);
 });
 
 test('a process that left in order near its heap limit did not run out of heap', () => {

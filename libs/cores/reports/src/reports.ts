@@ -4,7 +4,7 @@
  * whether a member is alive. The caller supplies the monotonic time.
  */
 import type { Beat, ExitReport, RunReport } from '@muster/contracts';
-import { LimitLedger, withLastWords } from '@muster/explain';
+import { LimitLedger, withExit } from '@muster/explain';
 import { type Command, isOwnMember, type SingleCommand } from '@muster/membership';
 import { Baselines } from './baselines/baselines.js';
 import { CrashSeries } from './processes/crash-series.js';
@@ -25,7 +25,7 @@ import {
   updateState,
 } from './processes/received.js';
 import { readExitTags } from './releases/starts.js';
-import { addPodToLastWords, formatEnding, inferLastWords } from './processes/last-words.js';
+import { addPodToLastWords, inferLastWords, readEnding } from './processes/last-words.js';
 import type { Process, ProcessStatus, Report, ReportsView } from './view.js';
 
 export interface PodReport extends Process {
@@ -89,7 +89,7 @@ export class Reports {
       if (run !== undefined) programs.take({ ...report, run, state: 'withdrawn' }, nowMs, nowUnixMs);
       programs.noteCrashAtStart(report);
     }
-    const lastWords = formatEnding(report);
+    const lastWords = readEnding(report);
     const received = this.findReceived(report);
     if (received !== undefined) received.lastWords = lastWords;
     this.crashes.expire(nowMs);
@@ -211,7 +211,7 @@ export class Reports {
   }
 
   /**
-   * Appends the last words of a process, which say why it ended, to the reason in a membership command. That reason
+   * Adds the last words of a process, which say why it ended, to the reason in a membership command. That reason
    * later appears in events and in the history.
    */
   explained(command: Command): Command {
@@ -224,12 +224,12 @@ export class Reports {
     if (command.kind !== 'down' && command.kind !== 'join') return command;
     const received = this.findReceived(command);
     if (received === undefined) return command;
-    const isUnnoticedRestart = command.reason.startsWith('restarted without a word');
+    const isUnnoticedRestart = command.reason.kind === 'restarted-unannounced';
     const lastWords =
       command.kind === 'down'
         ? inferLastWords(received, command.failure === 'crashed')
         : isUnnoticedRestart && received.earlierLastWords;
-    return lastWords ? { ...command, reason: withLastWords(command.reason, lastWords) } : command;
+    return lastWords ? { ...command, reason: withExit(command.reason, lastWords) } : command;
   }
 
   private listFailedRunPods(): PodProcess[] {

@@ -3,6 +3,7 @@ import type {
   Beat,
   CallReport,
   ErrorCounts,
+  Exit,
   ExitReport,
   HotFunction,
   NearLimit,
@@ -109,8 +110,8 @@ export interface Crashes extends Pick<ExitReport, 'class' | 'via'> {
   readonly gapMs: number;
   /** True if the last crash happened during startup. */
   readonly isAtStart: boolean;
-  /** The last words are a phrase that says why the process ended, such as "it exited with code 2". */
-  readonly lastWords: string;
+  /** The last words say why the process ended. */
+  readonly lastWords: Exit;
   /** True if the program itself called `exit`, and its agent knows no reason for the exit. */
   readonly isDeliberate?: boolean;
   readonly version: string | undefined;
@@ -122,8 +123,8 @@ export interface Crashes extends Pick<ExitReport, 'class' | 'via'> {
 
 export interface ReportsView {
   findReport(member: Process): Report | undefined;
-  /** Returns a phrase that says why the previous process of the node ended, if the reason is known. */
-  findEarlierLastWords(nodeId: string): string | undefined;
+  /** Returns why the previous process of the node ended, if the reason is known. */
+  findEarlierLastWords(nodeId: string): Exit | undefined;
   /**
    * Returns what Kubernetes knows about the end of a member that is down or has left. For a running member, the facts
    * are about the end of its previous process.

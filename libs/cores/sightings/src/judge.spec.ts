@@ -1,4 +1,4 @@
-import type { Beat } from '@muster/contracts';
+import type { Beat, Reason } from '@muster/contracts';
 import { Membership, membershipRules } from '@muster/membership';
 import { Judge } from './judge.js';
 import { Observations } from './observation.js';
@@ -79,8 +79,8 @@ class Gateway {
     return [...this.membership.all()].map(({ record }) => [record.status, ...record.marks].join('+')).join(' ');
   }
 
-  reasonOf(nodeId: string): string | undefined {
-    return this.membership.member(nodeId)?.record.reason;
+  reasonOf(nodeId: string): Reason | undefined {
+    return this.membership.member(nodeId)?.record.reasonFacts;
   }
 
   /** All are HEALTHY at 4000. */
@@ -93,12 +93,12 @@ class Gateway {
 
 test('a member is HEALTHY after a few beats, SUSPECT after half of the time-out, and DOWN after all of it', () => {
   const gateway = Gateway.with('a');
-  expect([gateway.poll(4000), gateway.reasonOf('a')]).toEqual(['HEALTHY', '3 beats in a row']);
+  expect([gateway.poll(4000), gateway.reasonOf('a')]).toEqual(['HEALTHY', { kind: 'steady', beats: 3 }]);
   expect(gateway.poll(18_999)).toBe('HEALTHY');
   expect(gateway.poll(19_000)).toBe('SUSPECT');
   expect(gateway.poll(33_999)).toBe('SUSPECT');
   expect(gateway.poll(34_000)).toBe('DOWN');
-  expect(gateway.reasonOf('a')).toBe('no heartbeat for 30.0 s');
+  expect(gateway.reasonOf('a')).toMatchObject({ kind: 'silent', silenceMs: 30_000 });
 });
 
 test('one that comes back after a failure is watched for the stabilisation period, as by coordinators', () => {
@@ -107,7 +107,7 @@ test('one that comes back after a failure is watched for the stabilisation perio
   gateway.poll(34_000);
   expect(gateway.beats(['a'], 35_000, 64_000)).toBe('JOINING');
   expect(gateway.beats(['a'], 65_000, 67_000)).toBe('HEALTHY');
-  expect(gateway.reasonOf('a')).toBe('stable for 30.0 s');
+  expect(gateway.reasonOf('a')).toEqual({ kind: 'stable', forMs: 30_000 });
 });
 
 test('one that flaps is damped: it beats, and gets no traffic until its failures weigh less', () => {
@@ -126,7 +126,9 @@ test('a brake protects members that fall silent together, and lets go when most 
   const gateway = Gateway.with('a', 'b', 'c', 'd');
   gateway.beats(['c', 'd'], 5000, 40_000);
   expect(gateway.poll(40_000)).toBe('SUSPECT SUSPECT HEALTHY HEALTHY');
-  expect(gateway.membership.brakes()).toMatchObject([{ reason: '2 of 4 members of the cluster are silent at once' }]);
+  expect(gateway.membership.brakes()).toMatchObject([
+    { reasonFacts: { kind: 'mass-silence', silent: 2, members: 4, zone: null } },
+  ]);
   expect(gateway.beats(['a', 'b', 'c', 'd'], 41_000, 44_000)).toBe('HEALTHY HEALTHY HEALTHY HEALTHY');
   expect(gateway.membership.brakes()).toEqual([]);
 });
@@ -159,7 +161,7 @@ test('a member leaves by its own word, and one that went silent on its way out h
   gateway.beat(['a'], 5100, { state: 'left' });
   expect(gateway.poll(5100)).toBe('LEFT LEAVING');
   expect(gateway.poll(20_000)).toBe('LEFT LEFT');
-  expect(gateway.reasonOf('b')).toBe('leaving, then silent for 15.0 s');
+  expect(gateway.reasonOf('b')).toEqual({ kind: 'shut-down', silenceMs: 15_000 });
 });
 
 test('a failed check makes a member DEGRADED, and it is HEALTHY again once it is well', () => {
@@ -167,7 +169,7 @@ test('a failed check makes a member DEGRADED, and it is HEALTHY again once it is
   const { vitals } = beatOf('a', 1);
   const failed = { vitals: { ...vitals, checks: [{ name: 'database', ok: false }] } };
   expect(gateway.beats(['a'], 5000, 15_000, failed)).toBe('DEGRADED');
-  expect(gateway.reasonOf('a')).toMatch(/^health score [\d.]+: .*database/);
+  expect(gateway.reasonOf('a')).toMatchObject({ kind: 'score', symptom: { kind: 'check', name: 'database' } });
   expect(gateway.beats(['a'], 16_000, 26_000)).toBe('HEALTHY');
 });
 
@@ -177,6 +179,6 @@ test('a process that is proven gone is DOWN at once, in the words of coordinator
   expect(member && gateway.judge.ended(member, 'gateway-1', { ms: 4500, unixMs: 4500 })).toMatchObject({
     kind: 'down',
     failure: 'crashed',
-    reason: 'process is gone: its lane was closed, connection refused, as gateway-1 saw, no heartbeat for 0.5 s',
+    reason: { kind: 'crashed', seenBy: ['gateway-1'], hasHungUp: true, silenceMs: 500 },
   });
 });

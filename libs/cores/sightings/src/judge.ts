@@ -5,6 +5,7 @@
  * becomes SUSPECT after about half the timeout and gets no new requests. It is DOWN after the full timeout, unless a
  * brake holds because many are silent. Every gateway judges; the state accepts each verdict once.
  */
+import type { Reason } from '@muster/contracts';
 import {
   BrakeWatch,
   decide,
@@ -16,7 +17,7 @@ import {
   type Observation as NodeObservation,
   WELL,
 } from '@muster/evidence';
-import { formatSymptom, worstSymptom } from '@muster/explain';
+import { worstWeakness } from '@muster/explain';
 import { SCORE_DEFAULTS } from '@muster/health-score';
 import { isGone, makeRoom, type Member, type Membership, type SingleCommand } from '@muster/membership';
 import type { ReceivedBeat, Observations } from './observation.js';
@@ -38,7 +39,6 @@ export interface JudgeOptions {
 
 /** Share of `brakeHoldMs` for which others must be seen before anybody is removed under a brake. */
 const RESPITE_SHARE = 1 / 6;
-const SYMPTOM_LENGTH_MAX = 200;
 
 export class Judge {
   private readonly brakes: BrakeWatch;
@@ -79,8 +79,7 @@ export class Judge {
   ended(member: Member, by: string, now: Now): SingleCommand | null {
     const { nodeId, incarnation } = member.record;
     const { silentMs, seq } = this.options.observations.of(nodeId, incarnation, now.ms);
-    const silence = `no heartbeat for ${seconds(silentMs)}`;
-    const reason = `process is gone: its lane was closed, connection refused, as ${by} saw, ${silence}`;
+    const reason: Reason = { kind: 'crashed', seenBy: [by], hasHungUp: true, silenceMs: Math.round(silentMs) };
     const finding: Finding = { kind: 'crashed', reason, observers: [by] };
     const proposal = decide({ member, observation: this.withoutBeat(member, now), finding, isBelieved: true });
     return proposal === null ? null : commandOf(proposal, { nodeId, incarnation, seq: Math.max(member.seq, seq) }, now);
@@ -100,7 +99,7 @@ export class Judge {
     return {
       kind: 'silent',
       observers: [],
-      reason: `no heartbeat for ${seconds(silentMs)}`,
+      reason: { kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: Math.round(silentMs) },
       withheld: silentMs >= downAfterMs ? null : { cause: 'unconfirmed', detail, isRoutine: true },
     };
   }
@@ -138,11 +137,9 @@ export class Judge {
     };
     const isBelieved = !isAgreed || this.isBelieved(nodeId, steadyMs, now);
     const proposal = decide({ member, observation, finding: this.finding(observation.silenceMs), isBelieved });
-    if (proposal?.kind !== 'grade' || proposal.to !== 'DEGRADED') return proposal;
-    const symptom = worstSymptom({ healthTerms: health.shown(NO_DOUBT).terms, vitals: beat.vitals });
-    return symptom === null
-      ? proposal
-      : { ...proposal, reason: `${proposal.reason}: ${formatSymptom(symptom).slice(0, SYMPTOM_LENGTH_MAX)}` };
+    if (proposal?.kind !== 'grade' || proposal.to !== 'DEGRADED' || proposal.reason.kind !== 'score') return proposal;
+    const weakness = worstWeakness({ healthTerms: health.shown(NO_DOUBT).terms, vitals: beat.vitals });
+    return { ...proposal, reason: { ...proposal.reason, ...weakness } };
   }
 
   private isBelieved(nodeId: string, steadyForMs: number, now: Now): boolean {
@@ -172,7 +169,7 @@ export class Judge {
       steadyMs: 0,
       grade: 'HEALTHY',
       score: 0,
-      unserved: '',
+      unserved: null,
       isAnsweringOnly: false,
     };
   }
@@ -200,7 +197,7 @@ export class Judge {
   private releases(now: Now): SingleCommand[] {
     const isStillAway = ({ record, seq }: Member): boolean =>
       record.status === 'SUSPECT' && this.options.observations.of(record.nodeId, record.incarnation, now.ms).seq <= seq;
-    const reason = 'most of those that it protected are back';
+    const reason = { kind: 'most-back' } as const;
     return this.brakes
       .releasable(this.isSilentAt(now), isStillAway, now.ms)
       .map(({ zone }) => ({ kind: 'release', term: TERM, atUnixMs: now.unixMs, zone, reason }));

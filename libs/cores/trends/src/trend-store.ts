@@ -64,9 +64,9 @@ export class TrendStore {
     this.advance(nowMs);
     if (message.kind === 'pulse') for (const pulse of message.pulses) this.notePulse(pulse, memberOf(pulse.nodeId));
     if (message.kind !== 'member') return;
-    const { from, update, member } = message;
-    const { nodeId, service, status: to, reason } = member;
-    this.events.push({ atMs: nowMs, service, facts: { nodeId, from, to, reason, update } });
+    const { from, update, updateFacts, member } = message;
+    const { nodeId, service, status: to, reason, reasonFacts } = member;
+    this.events.push({ atMs: nowMs, service, facts: { nodeId, from, to, reason, reasonFacts, update, updateFacts } });
     if (this.events.length <= this.limits.events) return;
     this.events.shift();
     this.eventsDropped += 1;

@@ -12,3 +12,22 @@ export {
 export { toReleasedEdit, toReleasedState } from './problems/write.js';
 export { type RecordedLine, toRecordedTick, upgradeLine } from './recordings.js';
 export { groupInVersion, upgradeBeat, upgradeGroup } from './consumers.js';
+export {
+  FACTS_FROM,
+  toReleasedCommand,
+  toReleasedSnapshot,
+  upgradeCommand,
+  upgradeSnapshot,
+  wordingAt,
+} from './agreed-members.js';
+export {
+  saysRemoved,
+  upgradeEvent,
+  upgradeHistory,
+  upgradeMark,
+  upgradeMember,
+  upgradeReason,
+  upgradeStatus,
+  upgradeWatchMessage,
+  upgradeWhy,
+} from './members.js';

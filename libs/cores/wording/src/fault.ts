@@ -19,7 +19,7 @@ export function formatFault(fault: FaultDetail, subject: Subject = IT): string {
   const { it, form } = subject;
   switch (fault.kind) {
     case 'check':
-      return withDetail(`${form('it fails', 'they fail')} the check ${fault.name}`, fault.detail);
+      return `${form('it fails', 'they fail')} ${formatFailedCheck(fault)}`;
     case 'unchecked':
       return form('it has not passed its checks yet', 'they have not passed their checks yet');
     case 'unreached':
@@ -29,7 +29,7 @@ export function formatFault(fault: FaultDetail, subject: Subject = IT): string {
     case 'errors': {
       const { windowMs, peers } = fault;
       const others = peers === undefined ? '' : `; ${formatOthers(peers.members)} ${formatShare(peers.share)}`;
-      return `${formatFailedShare(fault, subject)} within ${Math.max(1, Math.round(windowMs / 1000))} s${others}`;
+      return `${formatFailedWork(fault, subject)} within ${Math.max(1, Math.round(windowMs / 1000))} s${others}`;
     }
     case 'slow': {
       const { latencyMs, peers } = fault;
@@ -40,8 +40,12 @@ export function formatFault(fault: FaultDetail, subject: Subject = IT): string {
   }
 }
 
+/** `the check database: connection refused`. */
+export const formatFailedCheck = ({ name, detail }: Extract<FaultDetail, { kind: 'check' }>): string =>
+  withDetail(`the check ${name}`, detail);
+
 /** `it returned 500 for 31% of 2,400 requests`. */
-export const formatFailedShare = (
+export const formatFailedWork = (
   { share, count, status }: Extract<FaultDetail, { kind: 'errors' }>,
   { it, its }: Subject = IT,
 ): string =>

@@ -1,5 +1,5 @@
 /** Words the reason of a change, as the field `reason` gives it. */
-import type { FaultDetail, OperatorAction, Reason, ReasonOf } from '@muster/contracts';
+import type { FaultDetail, MemberEvent, MemberRecord, OperatorAction, Reason, ReasonOf } from '@muster/contracts';
 import { formatExit } from './exit.js';
 import { exitOf } from './facts.js';
 import { formatFault, formatSymptom, withDetail } from './fault.js';
@@ -16,6 +16,31 @@ export const PLAIN_WORDS: Wording = {
   reason: (reason) => cutToLength(formatReason(reason)),
   fault: (fault) => cutToLength(formatFault(fault)),
 };
+
+/** The facts of a record's reason. Its sentence stands in for facts that are missing, or of a later release. */
+export const reasonOf = ({ reason, reasonFacts }: Pick<MemberRecord, 'reason' | 'reasonFacts'>): Reason =>
+  reasonFacts !== undefined && Object.hasOwn(SENTENCES, reasonFacts.kind)
+    ? reasonFacts
+    : { kind: 'text', text: reason };
+
+/** The facts of a change other than of the status; undefined for a change of the status. */
+export const updateOf = ({
+  update,
+  updateFacts,
+}: Pick<MemberEvent['data'], 'update' | 'updateFacts'>): Reason | undefined =>
+  update === undefined ? undefined : reasonOf({ reason: update, reasonFacts: updateFacts });
+
+/** The two fields in which a record holds a reason. */
+export const reasonFields = (reason: Reason, wording = PLAIN_WORDS): { reason: string; reasonFacts: Reason } => ({
+  reason: wording.reason(reason),
+  reasonFacts: reason,
+});
+
+/** The two fields in which a mark holds its detail. */
+export const faultFields = (
+  fault: FaultDetail,
+  wording = PLAIN_WORDS,
+): { detail: string; detailFacts: FaultDetail } => ({ detail: wording.fault(fault), detailFacts: fault });
 
 export const PAST_TENSE: Readonly<Record<OperatorAction, string>> = {
   cordon: 'cordoned',
@@ -113,8 +138,10 @@ const SENTENCES: { readonly [Kind in Reason['kind']]: Sentence<ReasonOf<Kind>> }
   text: ({ text }) => text,
 };
 
+export type Weakness = Pick<ReasonOf<'score'>, 'symptom' | 'fault'>;
+
 /** What lowers the score most; empty if that is not known. */
-export function formatWeakness({ symptom, fault }: ReasonOf<'score'>, subject: Subject = IT): string {
+export function formatWeakness({ symptom, fault }: Weakness, subject: Subject = IT): string {
   if (fault !== undefined) return formatFault(fault, subject);
   return symptom === undefined ? '' : formatSymptom(symptom, subject);
 }
@@ -144,9 +171,12 @@ function formatLoss(reason: ReasonOf<'crashed' | 'stalled' | 'silent'>): string 
 
 /** The manual promises the phrase "forgotten by an operator" to the readers of events. */
 function formatOrder(reason: ReasonOf<'operator' | 'maintenance'>): string {
-  const done =
-    reason.kind === 'operator'
-      ? `${PAST_TENSE[reason.action]} by ${reason.by === '' ? 'an operator' : reason.by}`
-      : `${PAST_TENSE[reason.isOn ? 'cordon' : 'uncordon']} by its maintenance mode`;
-  return `${withDetail(done, reason.comment)}${reason.isKept === true ? ' (kept)' : ''}`;
+  const action = reason.kind === 'operator' ? reason.action : reason.isOn ? 'cordon' : 'uncordon';
+  return `${PAST_TENSE[action]} ${formatAuthor(reason)}`;
+}
+
+/** `by ada: new kernel`. */
+export function formatAuthor(reason: ReasonOf<'operator' | 'maintenance'>): string {
+  const author = reason.kind === 'operator' ? reason.by || 'an operator' : 'its maintenance mode';
+  return `${withDetail(`by ${author}`, reason.comment)}${reason.isKept === true ? ' (kept)' : ''}`;
 }

@@ -17,7 +17,14 @@ function storeInMemory(): SharedStore {
 }
 
 const about = (service: string, atUnixMs: number) =>
-  ({ nodeId: `${service}-1`, incarnation: 1, seq: 1, term: 1, atUnixMs, reason: 'seen' }) as const;
+  ({
+    nodeId: `${service}-1`,
+    incarnation: 1,
+    seq: 1,
+    term: 1,
+    atUnixMs,
+    reason: { kind: 'text', text: 'seen' } as const,
+  }) as const;
 
 function join(service: string, atUnixMs: number, tags: Record<string, string> = {}): MemberCommand {
   const place = { zone: 'east', httpUrl: 'http://10.0.0.7:3000', probeUrl: null };

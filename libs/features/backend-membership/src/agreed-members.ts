@@ -63,7 +63,7 @@ export class AgreedMembers {
 
   /** Makes this gateway's configured rules the agreed rules. */
   async agreeOnRules(nodeId: string, atUnixMs: number): Promise<void> {
-    const reason = `settings of ${nodeId}`;
+    const reason = { kind: 'text', text: `settings of ${nodeId}` } as const;
     const { rules } = this;
     await this.propose((membership) =>
       membership.needsRules(rules) ? [{ kind: 'rules', term: TERM, atUnixMs, reason, rules }] : [],

@@ -18,7 +18,7 @@ import {
   type WatchMessage,
   type Why,
 } from '@muster/contracts';
-import { DuplicateIds, type Now, profileOf } from '@muster/evidence';
+import { DuplicateIds, duplicateReason, type Now, profileOf } from '@muster/evidence';
 import {
   type Change,
   DispensableCount,
@@ -327,10 +327,11 @@ export class BackendView {
     const [profile, at] = [profileOf(newer.beat), now()];
     const node = { nodeId, incarnation, profile, directAtMs: newer.atMs, isOnBus: false, partition: -1 };
     this.duplicateIds.olderBeat(beat, node, null, at);
-    const reason = this.duplicateIds.toReport(nodeId, at.ms)?.detail;
-    if (reason === undefined) return;
+    const duplicate = this.duplicateIds.toReport(nodeId, at.ms);
+    if (duplicate === null) return;
+    const reason = duplicateReason(duplicate);
     this.duplicateIds.reported(nodeId, at.ms);
-    this.options.logger.warn({ member: nodeId }, `${nodeId}: ${reason}`);
+    this.options.logger.warn({ member: nodeId }, `${nodeId}: ${duplicate.detail}`);
     this.options.onDuplicateId();
     // While the backend is down there is no event, but the log and `why` still report the duplicate.
     this.agreed

@@ -53,13 +53,13 @@ export class MemberViews {
         case 'transition':
           return { kind: 'member', index, term, from: change.from, member: this.view(change.member) };
         case 'updated': {
-          const { member, reason: update } = change;
-          return { kind: 'member', index, term, from: member.status, member: this.view(member), update };
+          const { member, reason: update, reasonFacts: updateFacts } = change;
+          return { kind: 'member', index, term, from: member.status, member: this.view(member), update, updateFacts };
         }
         case 'brake': {
-          const { step, reason, brake } = change;
+          const { step, reason, reasonFacts, brake } = change;
           const brakes = [...this.membership().brakes()];
-          return { kind: 'brakes', index, term, brakes, news: { step, zone: brake.zone, reason } };
+          return { kind: 'brakes', index, term, brakes, news: { step, zone: brake.zone, reason, reasonFacts } };
         }
       }
     });

@@ -12,7 +12,10 @@ test('members that gateways kept in the first format are what they were, with al
   const about = (nodeId: string) => membership.member(nodeId);
   expect(about('a')?.record).toMatchObject({ status: 'HEALTHY', marks: ['cordoned'], incarnation: 5, zone: 'zone-a' });
   expect(about('b')).toMatchObject({ record: { status: 'SUSPECT' }, standing: 'HEALTHY', seq: 9 });
-  expect(about('c')).toMatchObject({ record: { status: 'DOWN', reason: 'evicted by ada' }, isEvicted: true });
+  expect(about('c')).toMatchObject({
+    record: { status: 'DOWN', reasonFacts: { kind: 'operator', action: 'evict', by: 'ada', comment: '' } },
+    isEvicted: true,
+  });
   const changes = membership.changesAfter(6, 100);
   expect([membership.index, changes.map(({ kind }) => kind)]).toEqual([9, ['updated', 'transition', 'transition']]);
 });
@@ -29,7 +32,13 @@ test('what is written is read again, and goes on from there', () => {
   const before = decodeMembers(first, RULES);
   const after = decodeMembers(encodeMembers(before), RULES);
   expect(after.snapshot()).toEqual(before.snapshot());
-  const order = { kind: 'forget', term: 1, atUnixMs: 2e12, nodeId: 'c', reason: 'forgotten by ada' } as const;
+  const order = {
+    kind: 'forget',
+    term: 1,
+    atUnixMs: 2e12,
+    nodeId: 'c',
+    reason: { kind: 'operator', action: 'forget', by: 'ada', comment: '' },
+  } as const;
   expect(after.apply({ index: 10, term: 1, command: order })).toMatchObject({ kind: 'changed' });
   expect(after.member('c')).toBeUndefined();
 });

@@ -2,6 +2,8 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { MemberMark, MemberRecord } from '@muster/contracts';
 import { type Change, Membership, type MembershipRules, type MembershipSnapshot } from '@muster/membership';
+import { readReason, toReleasedSnapshot, upgradeSnapshot } from '@muster/upgrade';
+import { PLAIN_WORDS } from '@muster/wording';
 
 /** Stored formats; see `docs/reference/stored-data.md`. All stay readable, and the latest is written. */
 const FIRST = 'members/1 ';
@@ -13,7 +15,7 @@ const STATE_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Only one gateway applies each entry, so newer rules need not wait for a state version. */
 export const membershipFrom = (rules: MembershipRules, snapshot?: MembershipSnapshot): Membership =>
-  new Membership(rules, snapshot, true);
+  new Membership(rules, snapshot, { isAppliedOnce: true });
 
 export function newMembership(rules: MembershipRules): Membership {
   const membership = membershipFrom(rules);
@@ -21,13 +23,16 @@ export function newMembership(rules: MembershipRules): Membership {
   return membership;
 }
 
+/** Gateways of release 2.0 may share the backend, and no operator says when the last of them is gone. */
 export const encodeMembers = (membership: Membership): string =>
-  FORMAT + gzipSync(JSON.stringify(membership.snapshot())).toString('base64');
+  FORMAT + gzipSync(JSON.stringify(toReleasedSnapshot(membership.snapshot()))).toString('base64');
 
 /** `rules` applies to format 1, which stored none. */
 export function decodeMembers(text: string, rules: MembershipRules): Membership {
-  if (text.startsWith(FORMAT)) return membershipFrom(rules, unpack(text.slice(FORMAT.length)) as MembershipSnapshot);
-  if (text.startsWith(FIRST)) return membershipFrom(rules, upgraded(unpack(text.slice(FIRST.length)) as First, rules));
+  const open = (snapshot: MembershipSnapshot): Membership =>
+    membershipFrom(rules, upgradeSnapshot(snapshot, PLAIN_WORDS));
+  if (text.startsWith(FORMAT)) return open(unpack(text.slice(FORMAT.length)) as MembershipSnapshot);
+  if (text.startsWith(FIRST)) return open(upgraded(unpack(text.slice(FIRST.length)) as First, rules));
   throw new Error(
     `the backend holds members in the format '${text.slice(0, 10)}', and this release reads up to '${FORMAT.trim()}': upgrade this gateway, or give its cluster another cluster.name`,
   );
@@ -87,7 +92,7 @@ function upgraded({ index, forgottenIndex, members, changes }: First, rules: Mem
       const { from, member, silenceMs, update } = change;
       return update === null
         ? { kind: 'transition', from, member, silenceMs, failure: null, ...numbered }
-        : { kind: 'updated', member, reason: update, ...numbered };
+        : { kind: 'updated', member, reason: update, reasonFacts: readReason(update), ...numbered };
     }),
   };
 }

@@ -20,7 +20,7 @@ const profile: Profile = {
   httpUrl: null,
   probeUrl: null,
 };
-const about = { term: 1, atUnixMs: 1, nodeId: 'a', incarnation: 5, reason: 'because' };
+const about = { term: 1, atUnixMs: 1, nodeId: 'a', incarnation: 5, reason: { kind: 'text', text: 'because' } as const };
 const join = (seq: number): MemberCommand => ({ ...about, seq, kind: 'join', profile });
 const down = (failure: 'crashed' | 'unreachable' | 'hung', seq = 3): MemberCommand => ({
   ...about,
@@ -119,5 +119,5 @@ test('a crash that is not noticed in time breaks the run', () => {
 
 test('a change without a reason breaks the run', () => {
   const { applied } = harness();
-  expect(() => applied({ ...join(3), reason: '' }, 1000)).toThrow(/has a reason/);
+  expect(() => applied({ ...join(3), reason: { kind: 'text', text: '' } }, 1000)).toThrow(/has a reason/);
 });

@@ -2,6 +2,7 @@
  * What must hold under all faults. A violation ends the run: it is a defect of the cores or of the simulation. Targets
  * that may be missed are in `goals.ts`.
  */
+import type { Reason } from '@muster/contracts';
 import { type Change, type Command, type Entry, isGone, type Membership, type Outcome } from '@muster/membership';
 import type { VirtualClock } from '@muster/testing';
 import type { Attention } from './attention.js';
@@ -93,7 +94,7 @@ export class Invariants {
   }
 
   private isFair(
-    { member: { nodeId, incarnation, reason }, failure }: Extract<Change, { kind: 'transition' }>,
+    { member: { nodeId, incarnation, reasonFacts: reason }, failure }: Extract<Change, { kind: 'transition' }>,
     brakedBefore: ReadonlySet<string>,
   ): void {
     switch (failure) {
@@ -122,7 +123,7 @@ export class Invariants {
     });
   }
 
-  private wasSilent(nodeId: string, incarnation: number, reason: string): void {
+  private wasSilent(nodeId: string, incarnation: number, reason: Reason | undefined): void {
     const { truth, clock, limits } = this.options;
     const atMs = clock.nowMs();
     // A queued heartbeat counts from its send time.
@@ -131,7 +132,10 @@ export class Invariants {
     const observedMs = atMs - aliveAtMs - absence.ms;
     const silentMs = SILENT_INTERVALS_MIN * limits.intervalMs;
     // Without the bus, the probes of the coordinator and a witness are the observation.
-    const wasProbed = /no answer to \S+, /.test(reason) && atMs - aliveAtMs >= PROBED_SHARE * limits.failureTimeoutMs;
+    const wasProbed =
+      reason?.kind === 'silent' &&
+      reason.seenBy.length > 1 &&
+      atMs - aliveAtMs >= PROBED_SHARE * limits.failureTimeoutMs;
     holds(
       wasProbed || observedMs >= silentMs - 1 - UNNOTICED_MS * absence.count,
       'nobody is DOWN as unreachable after a silence of less than 1.5 intervals, observed',

@@ -1,6 +1,6 @@
 /** The operator commands drain, cordon, uncordon, evict and adopt. `forget` shares `sendAction`. */
 import type { OperatorAction, OperatorResult } from '@muster/contracts';
-import { plain, rewordStored } from '@muster/explain';
+import { formatReason, plain, reasonOf } from '@muster/explain';
 import { environmentIn } from '@muster/membership';
 import { postAction } from '../../cluster-client/post-action.js';
 import type { CliContext } from '../../context.js';
@@ -91,7 +91,7 @@ function sentence(
     case 'evict':
       return changed
         ? `${node} is evicted: it is DOWN, and must restart to join again.`
-        : `${node} was already gone (${member.status}: ${rewordStored(member.reason)}).`;
+        : `${node} was already gone (${member.status}: ${formatReason(reasonOf(member))}).`;
   }
 }
 

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { messageOf } from '@muster/base';
 import type { ClusterEvent } from '@muster/contracts';
+import { upgradeEvent } from '@muster/upgrade';
 import { askFirst } from '../../cluster-client/cluster-client.js';
 import { getJson } from '../../cluster-client/http-json.js';
 import type { CliContext } from '../../context.js';
@@ -75,7 +76,8 @@ async function pageAfter(context: CliContext, options: EventsOptions, since: num
     (url, token) => getJson(`${url}${path}`, ANSWER_MS_MAX, { token }),
     { token: tokenFor(context, options) },
   );
-  if (typeof page === 'object' && page !== null && 'events' in page && 'nextSince' in page) return page as Page;
+  if (typeof page === 'object' && page !== null && 'events' in page && 'nextSince' in page)
+    return { ...(page as Page), events: (page as Page).events.map(upgradeEvent) };
   throw new CliError(EXIT.failed, 'the answer is not a page of events: is this a Muster gateway or coordinator?');
 }
 

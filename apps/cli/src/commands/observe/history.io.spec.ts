@@ -1,4 +1,5 @@
 import type { MemberChange, MemberHistory, MembersAt } from '@muster/contracts';
+import { reasonFields } from '@muster/explain';
 import { Visit } from '../../../testing/visit.js';
 import { EXIT } from '../../exit-codes.js';
 import { monthOf, timeOf } from '../../options/time-option.js';
@@ -16,7 +17,7 @@ const crash: MemberChange = {
   from: 'HEALTHY',
   to: 'DOWN',
   marks: [],
-  reason: 'process is gone',
+  ...reasonFields({ kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 }),
 };
 const durations = { upMs: 999_000, downMs: 1000, offMs: 0, unknownMs: 60_000 };
 const period = { fromUnixMs: atUnixMs, toUnixMs: atUnixMs + 1000 };

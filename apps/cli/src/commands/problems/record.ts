@@ -8,6 +8,7 @@ import { messageOf } from '@muster/base';
 import { type Problem, type RecordingPage, recordingPageSchema } from '@muster/contracts';
 import { plain } from '@muster/explain';
 import { type Header, type Line, MAJORITY_KEY, RECORDING_FORMAT, withoutTexts } from '@muster/problems';
+import { type RecordedLine, toRecordedTick, upgradeLine } from '@muster/upgrade';
 import { askFirst } from '../../cluster-client/cluster-client.js';
 import { getJson } from '../../cluster-client/http-json.js';
 import type { CliContext } from '../../context.js';
@@ -84,13 +85,19 @@ async function download(context: CliContext, problem: Problem | null, options: C
   return whole;
 }
 
+/** The facts are taken from the sentences of release 2.0 first, because the sentences are removed. */
+function lineWithoutTexts(recorded: RecordedLine): RecordedLine {
+  const line = withoutTexts(upgradeLine(recorded));
+  return line.kind === 'tick' ? toRecordedTick(line) : line;
+}
+
 function* textOf(header: Header, chunks: readonly string[]): Generator<string> {
   yield `${JSON.stringify(header)}\n`;
   for (const chunk of chunks) {
     const text = gunzipSync(Buffer.from(chunk, 'base64')).toString();
     yield header.hasTexts
       ? text
-      : text.replaceAll(/[^\n]+/g, (line) => JSON.stringify(withoutTexts(JSON.parse(line) as Line)));
+      : text.replaceAll(/[^\n]+/g, (line) => JSON.stringify(lineWithoutTexts(JSON.parse(line) as RecordedLine)));
   }
   yield `${JSON.stringify({ kind: 'end' } satisfies Line)}\n`;
 }

@@ -1,7 +1,7 @@
 /** Restarts processes one by one, and stops if the cluster gets worse. `judge` decides, and a `Place` restarts. */
 import { messageOf } from '@muster/base';
 import type { RaftStatus } from '@muster/contracts';
-import { formatCount, formatDuration, rewordStored } from '@muster/explain';
+import { formatCount, formatDuration, formatReason, reasonOf } from '@muster/explain';
 import {
   newlyMissed,
   type Observation,
@@ -307,7 +307,7 @@ export class Rollout {
   private throwIfWorse(before: Observation, now: Observation, own: string | null): void {
     const missed = newlyMissed(before, now, own);
     const down = missed.find(({ status }) => status === 'DOWN');
-    if (down !== undefined) throw new Halt(`${down.nodeId} went DOWN meanwhile: ${rewordStored(down.reason)}`);
+    if (down !== undefined) throw new Halt(`${down.nodeId} went DOWN meanwhile: ${formatReason(reasonOf(down))}`);
     const nowMs = this.options.clock.nowMs();
     if (missed.length === 0 && now.hasQuorum) this.missedSinceMs = null;
     else this.missedSinceMs ??= nowMs;
@@ -316,7 +316,7 @@ export class Rollout {
     throw new Halt(
       first === undefined
         ? 'the coordinators lost their majority'
-        : `${first.nodeId} is SUSPECT since then: ${rewordStored(first.reason)}`,
+        : `${first.nodeId} is SUSPECT since then: ${formatReason(reasonOf(first))}`,
     );
   }
 

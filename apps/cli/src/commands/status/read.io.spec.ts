@@ -1,4 +1,5 @@
 /** The commands that read a cluster, as they are typed, against one that answers as a test says. */
+import { faultFields } from '@muster/explain';
 import { Visit } from '../../../testing/visit.js';
 import { EXIT } from '../../exit-codes.js';
 
@@ -75,7 +76,13 @@ test.each(['members', 'status'])('%s says when a gateway goes by gossip', async 
 
 const FAILING = {
   ...member('b', 'DEGRADED'),
-  failing: { cause: 'check', detail: 'it fails the check db: refused', isTotal: true, isOut: true, sinceUnixMs: 1 },
+  failing: {
+    cause: 'check',
+    ...faultFields({ kind: 'check', name: 'db', detail: 'refused' }),
+    isTotal: true,
+    isOut: true,
+    sinceUnixMs: 1,
+  },
 };
 
 test.each(['members', 'status'])('%s shows the mark failing', async (command) => {

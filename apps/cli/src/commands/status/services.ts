@@ -1,14 +1,6 @@
 /** `muster services`: whether each service is serving, degraded or down, and why. */
 import type { ClusterServices, JobStatus } from '@muster/contracts';
-import {
-  formatCount,
-  formatNames,
-  formatServiceReason,
-  formatTaking,
-  plain,
-  type ShownService,
-  withProblems,
-} from '@muster/explain';
+import { formatCount, formatNames, formatTaking, plain, type ShownService, withProblems } from '@muster/explain';
 import { isStopped, servicesOf } from '@muster/membership';
 import { readStatus } from '../../cluster-client/cluster-client.js';
 import { readDependencies } from '../../cluster-client/dependencies-client.js';
@@ -73,9 +65,7 @@ function print(
         ? colours.dim(service.state)
         : paintServiceState(colours, service.state),
     formatTaking(service),
-    service.faultyCount === 0 && service.trouble === undefined
-      ? colours.dim(service.reason)
-      : formatServiceReason(service.reason),
+    service.faultyCount === 0 && service.trouble === undefined ? colours.dim(service.reason) : service.reason,
   ];
   const [titles = '', ...lines] = layOutTable(
     [{ title: 'SERVICE' }, { title: 'STATE' }, { title: 'TAKE REQUESTS', align: 'right' }, { title: 'REASON' }],

@@ -1,12 +1,5 @@
 /** `muster why SERVICE`: its state, its figures, and the problems that are about it or affect it. */
-import {
-  formatServiceState,
-  concerns,
-  minutesOfInterest,
-  plain,
-  withProblems,
-  formatServiceReason,
-} from '@muster/explain';
+import { formatServiceState, concerns, minutesOfInterest, plain, withProblems } from '@muster/explain';
 import { servicesOf } from '@muster/membership';
 import { readStatus } from '../../cluster-client/cluster-client.js';
 import { readPerformance } from '../../cluster-client/performance-client.js';
@@ -56,7 +49,7 @@ export async function explainService(context: CliContext, name: string, options:
     ...wrapped(
       service === undefined
         ? `${name} has no members.`
-        : `${name} is ${service.trouble ?? formatServiceState(service.state)}: ${formatServiceReason(service.reason)}`,
+        : `${name} is ${service.trouble ?? formatServiceState(service.state)}: ${service.reason}`,
     ),
     ...(status.hasQuorum ? [] : ['No quorum: this may be out of date.']),
     ...problems.flatMap((one) => ['', ...problemLines(terminal, one, setting)]),

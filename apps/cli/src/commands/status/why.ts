@@ -1,5 +1,6 @@
 /** `muster why`: shows the evidence behind a member's status, or the problems of a service. */
 import type { ClusterLeases, LeaseView, Why } from '@muster/contracts';
+import { upgradeWhy } from '@muster/upgrade';
 import { askFirst } from '../../cluster-client/cluster-client.js';
 import { getJson, type JsonAnswer, type Token } from '../../cluster-client/http-json.js';
 import type { CliContext } from '../../context.js';
@@ -51,7 +52,7 @@ export async function runWhy(
     );
   if (options.json) terminal.print(JSON.stringify(answer, null, 2));
   else
-    for (const line of explain(answer, {
+    for (const line of explain(upgradeWhy(answer), {
       colours: terminal.colours,
       command: (args) => sameCluster(terminal.command, args, options),
       columns: terminal.columns,

@@ -6,9 +6,10 @@ import {
   formatDoubled,
   formatLane,
   formatObserver,
+  formatReason,
   formatRhythm,
   formatUnreached,
-  rewordStored,
+  reasonOf,
 } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { nowUnixMs } from '../../data/clock.js';
@@ -16,9 +17,9 @@ import { atGateway } from '../../paths.js';
 import styles from './details.module.css';
 
 export function Details({ why, path }: { readonly why: Why; readonly path: string }): ReactNode {
-  const { now, doubled = null, brake, status, reason, index, term, damping } = why;
+  const { now, doubled = null, brake, status, index, term, damping } = why;
   const facts: readonly (readonly [string, string])[] = [
-    ['Agreed', `${status}: ${rewordStored(reason)} (entry ${index}, term ${term})`],
+    ['Agreed', `${status}: ${formatReason(reasonOf(why))} (entry ${index}, term ${term})`],
     ...(doubled === null ? [] : [['Node id', formatDoubled(doubled, nowUnixMs())] as const]),
     ...(now === null
       ? []
@@ -29,7 +30,7 @@ export function Details({ why, path }: { readonly why: Why; readonly path: strin
           ['Requests', formatUnreached(now).join('; ')],
         ] as const)),
     ['Observer', formatObserver(why)],
-    ['Brake', brake === '' ? '' : `not marked down for missing heartbeats alone: ${rewordStored(brake)}`],
+    ['Brake', brake === '' ? '' : `not marked down for missing heartbeats alone: ${brake}`],
     ['Failures', formatDamping(damping)],
   ];
   return (

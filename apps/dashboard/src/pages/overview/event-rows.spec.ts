@@ -1,3 +1,4 @@
+import { faultFields, reasonFields } from '@muster/explain';
 import type { LiveChange } from '../../data/store.js';
 import { someMembers } from '../../../testing/some-members.js';
 import { eventRowsOf } from './event-rows.js';
@@ -8,9 +9,12 @@ const change = (at: number, nodeId: string, facts: object): LiveChange => {
 };
 
 test('the same failure of several members is one row, and other changes have their own', () => {
-  const crash = { status: 'DOWN', reason: 'process is gone: connection refused' };
+  const crash = { status: 'DOWN', ...reasonFields({ kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 }) };
   const live = [
-    change(40, 'a-4', { status: 'SUSPECT', reason: 'no beat for 2.5 s' }),
+    change(40, 'a-4', {
+      status: 'SUSPECT',
+      ...reasonFields({ kind: 'silent', seenBy: [], hasHungUp: false, silenceMs: 2500 }),
+    }),
     change(12, 'a-3', crash),
     change(11, 'a-2', crash),
     change(1, 'a-1', crash),
@@ -34,8 +38,18 @@ test('where older events are left out, the last row says that there may be more 
 });
 
 test('the mark failing and the status that follows from it are one row', () => {
-  const failing = { cause: 'check', detail: 'it fails the check db', isOut: true, isTotal: true, sinceUnixMs: 0 };
-  const degraded = change(2, 'a-1', { status: 'DEGRADED', reason: 'health score 42: the check "db" fails', failing });
+  const failing = {
+    cause: 'check',
+    ...faultFields({ kind: 'check', name: 'db', detail: '' }),
+    isOut: true,
+    isTotal: true,
+    sinceUnixMs: 0,
+  };
+  const degraded = change(2, 'a-1', {
+    status: 'DEGRADED',
+    ...reasonFields({ kind: 'score', score: 42, symptom: { kind: 'check', name: 'db', detail: '' } }),
+    failing,
+  });
   const marked = { ...change(1, 'a-1', { status: 'HEALTHY', failing }), update: failing.detail, atUnixMs: 1990 };
   expect(eventRowsOf([degraded, marked], [], false).map(({ state }) => state)).toEqual(['degraded']);
   expect(eventRowsOf([marked], [], false).map(({ text }) => text)).toEqual(['it fails the check db']);

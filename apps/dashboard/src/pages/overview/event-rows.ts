@@ -1,14 +1,16 @@
 /** Turns recent events into rows. The same change to several members at about the same time is one row. Pure. */
-import type { ClusterEvent, MemberStatus } from '@muster/contracts';
+import type { ClusterEvent, MemberStatus, Reason } from '@muster/contracts';
 import {
   brakeHappened,
-  happened,
-  happenedTogether,
-  BY_OPERATOR,
   formatNumber,
   formatZone,
+  happened,
+  happenedTogether,
+  isOrder,
+  reasonOf,
   type State,
   stateOf,
+  updateOf,
 } from '@muster/explain';
 import type { Member } from '../../live/brief-message.js';
 import type { LiveChange } from '../../data/store.js';
@@ -31,8 +33,12 @@ interface Change {
   readonly index: number;
   readonly atUnixMs: number;
   readonly from: MemberStatus | null;
-  readonly member: Pick<Member, 'nodeId' | 'service' | 'zone' | 'status' | 'marks' | 'reason' | 'failing'>;
+  readonly member: Pick<
+    Member,
+    'nodeId' | 'service' | 'zone' | 'status' | 'marks' | 'reason' | 'reasonFacts' | 'failing'
+  >;
   readonly update?: string | undefined;
+  readonly updateFacts?: Reason | undefined;
 }
 
 /**
@@ -45,10 +51,10 @@ export function eventRowsOf(live: readonly LiveChange[], past: readonly ClusterE
   for (const event of past) {
     const atUnixMs = Date.parse(event.time);
     if ('member' in event.data) {
-      const { from, member, update } = event.data;
-      changes.push({ index: member.index, atUnixMs, from, member, update });
+      const { from, member, update, updateFacts } = event.data;
+      changes.push({ index: member.index, atUnixMs, from, member, update, updateFacts });
     } else {
-      const { brake, reason, index } = event.data;
+      const { brake, index } = event.data;
       const step = event.type.includes('engaged') ? 'engaged' : event.type.includes('grown') ? 'grown' : 'released';
       brakes.push({
         key: `brake ${index}`,
@@ -56,7 +62,7 @@ export function eventRowsOf(live: readonly LiveChange[], past: readonly ClusterE
         atUnixMs,
         state: step === 'released' ? 'healthy' : 'suspected',
         name: formatZone(brake.zone === 'default' ? null : brake.zone),
-        text: brakeHappened(step, brake, reason),
+        text: brakeHappened(step, brake, reasonOf(event.data)),
         nodeId: null,
         nodeIds: brake.nodeIds,
       });
@@ -81,13 +87,8 @@ function withoutEchoes(newestFirst: readonly Change[]): Change[] {
     const { nodeId, status, failing } = change.member;
     const next = later.get(nodeId);
     later.set(nodeId, change);
-    if (
-      change.update === undefined ||
-      BY_OPERATOR.test(change.update) ||
-      next === undefined ||
-      next.update !== undefined
-    )
-      return true;
+    const update = updateOf(change);
+    if (update === undefined || isOrder(update) || next === undefined || next.update !== undefined) return true;
     const follows = failing === undefined ? 'HEALTHY' : 'DEGRADED';
     return !(status !== 'JOINING' && next.member.status === follows && next.atUnixMs - change.atUnixMs < ECHO_MS);
   });
@@ -123,11 +124,13 @@ const hasSameFacts = (a: Change, b: Change): boolean =>
   a.member.reason === b.member.reason &&
   a.update === b.update;
 
-const factsOf = ({ from, member, update }: Change): Parameters<typeof happened>[0] => ({
+const factsOf = ({ from, member, update, updateFacts }: Change): Parameters<typeof happened>[0] => ({
   from,
   to: member.status,
   reason: member.reason,
+  reasonFacts: member.reasonFacts,
   update,
+  updateFacts,
 });
 const textOf = (change: Change): string => happened(factsOf(change));
 

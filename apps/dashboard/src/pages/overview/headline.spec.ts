@@ -1,4 +1,5 @@
 import type { Brake, Problem } from '@muster/contracts';
+import { reasonFields } from '@muster/explain';
 import { someMembers } from '../../../testing/some-members.js';
 import { headlineOf, type Situation } from './headline.js';
 
@@ -15,7 +16,7 @@ const calm: Situation = {
 };
 const brake: Brake = {
   zone: 'zone-b',
-  reason: '3 of 4 members of zone-b are silent at once',
+  ...reasonFields({ kind: 'mass-silence', silent: 3, members: 4, zone: 'zone-b' }),
   sinceUnixMs: NOW - 1000,
   holdsUntilUnixMs: NOW + 1000,
   nodeIds: ['a-1', 'a-2', 'a-3'],

@@ -4,12 +4,14 @@ import {
   affectedIn,
   asSentence,
   briefly,
+  faultDetailOf,
   formatCount,
   formatReturns,
+  hasKey,
+  hasOldFigures,
+  measurePeriod,
   stateOf,
   stateWord,
-  hasKey,
-  measurePeriod,
 } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link, useSearchParams } from 'wouter';
@@ -29,7 +31,6 @@ import { Ago, formatDayAndClock, Moment } from '../../parts/time.js';
 import { GroupTrends, ServiceTrends } from '../../parts/trends.js';
 import { PAGE } from '../../paths.js';
 import { Callers } from '../service/observed.js';
-import { hasOldFigures } from '../service/status.js';
 import styles from './page.module.css';
 import { Path } from './path.js';
 import { Places } from './place-list.js';
@@ -245,7 +246,7 @@ function MemberRow({ nodeId, isExplained }: { readonly nodeId: string; readonly 
   const state = member === undefined ? 'left' : stateOf(member);
   const failing = state === 'degraded' ? member?.failing : undefined;
   // The problem has the current figures, and those of the mark would contradict them.
-  const isBrief = failing !== undefined && (isExplained || hasOldFigures({ failing }));
+  const isBrief = failing !== undefined && (isExplained || hasOldFigures(faultDetailOf(failing)));
   return (
     <li>
       <Link href={memberLink(nodeId)}>

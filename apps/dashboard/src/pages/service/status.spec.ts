@@ -1,16 +1,16 @@
 import type { Problem } from '@muster/contracts';
-import type { ShownService } from '@muster/explain';
+import { faultFields, type ShownService } from '@muster/explain';
 import type { Member } from '../../live/brief-message.js';
 import { leadOf, shownServicesOf } from './status.js';
 
-const detail = 'it answered 89% of 9 requests with 500 in the last 2 s';
+const figures = faultFields({ kind: 'errors', share: 0.89, count: 9, status: 500, windowMs: 2000 });
 const failing = (nodeId: string): Member =>
   ({
     nodeId,
     service: 'reports',
     status: 'DEGRADED',
     marks: [],
-    failing: { cause: 'errors', detail, isTotal: true, isOut: false, sinceUnixMs: 0 },
+    failing: { cause: 'errors', ...figures, isTotal: true, isOut: false, sinceUnixMs: 0 },
   }) as unknown as Member;
 
 test.each([
@@ -21,7 +21,7 @@ test.each([
 );
 
 test('the lead does not repeat the title of a problem', () => {
-  const service = { reason: 'reports is slow' } as ShownService;
+  const service = { name: 'reports', reason: 'reports is slow', faultyNodeIds: [] } as unknown as ShownService;
   const problem = { title: 'reports is slow' } as Problem;
   expect([leadOf(service, []), leadOf(service, [problem])]).toEqual(['reports is slow.', '']);
 });

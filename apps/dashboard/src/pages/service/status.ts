@@ -4,11 +4,11 @@ import {
   asSentence,
   concerns,
   formatServiceState,
-  rewordStored,
   type ShownService,
   type State,
   stateOf,
   withProblems,
+  withStop,
 } from '@muster/explain';
 import { isOwnMember, isStopped, servicesOf } from '@muster/membership';
 import type { Member } from '../../live/brief-message.js';
@@ -24,33 +24,13 @@ export function serviceStatusOf(service: ShownService | undefined): readonly [sh
   return service.state === 'down' ? ['down', 'down'] : ['degraded', formatServiceState(service.state)];
 }
 
-/** The figures in these marks are those of the moment at which they were set, so a text without any replaces them. */
-const WITHOUT_FIGURES = new Map([
-  ['errors', 'its requests are failing'],
-  ['slow', 'it is much slower than the other members'],
-]);
-/** The reason of several members quotes one of them, which adds nothing without its figures. */
-const EXAMPLE = new RegExp(String.raw` \(\S+: (?:${[...WITHOUT_FIGURES.values()].join('|')})\)`, 'g');
-
-export const hasOldFigures = ({ failing }: Pick<Member, 'failing'>): boolean =>
-  WITHOUT_FIGURES.has(failing?.cause ?? '');
-
 /** The services of these members, with reasons that hold no figure that has aged. */
 export function shownServicesOf(
   members: readonly Member[],
   problems: readonly Problem[] = [],
   brakes: readonly Brake[] = [],
 ): ShownService[] {
-  const current = members.map((member) => {
-    const { failing } = member;
-    const detail = WITHOUT_FIGURES.get(failing?.cause ?? '');
-    return failing === undefined || detail === undefined ? member : { ...member, failing: { ...failing, detail } };
-  });
-  const services = servicesOf(current, brakes).map((service) => ({
-    ...service,
-    reason: rewordStored(service.reason.replace(EXAMPLE, '')),
-  }));
-  return withProblems(services, problems, members);
+  return withProblems(servicesOf(members, brakes, { hasFigures: false }), problems, members);
 }
 
 /** Says why a service is in its state. Empty if that would only repeat the title of a problem, which follows. */
@@ -58,8 +38,9 @@ export function leadOf(service: ShownService | undefined, problems: readonly Pro
   if (service === undefined) return 'No member of the cluster has this service name.';
   const { reason } = service;
   if (problems.some(({ title }) => title === reason)) return '';
-  // A reason may begin with a node id, which keeps its case.
-  return /^(?:its?|a|all|both|only) /.test(reason) ? asSentence(reason) : reason.replace(/\.?$/, '.');
+  // A reason may begin with a name, which keeps its case.
+  const [firstWord = ''] = reason.split(/[\s,:]/, 1);
+  return [service.name, ...service.faultyNodeIds].includes(firstWord) ? withStop(reason) : asSentence(reason);
 }
 
 /** Muster's own services that need no attention. None while the cluster has no other service to show. */

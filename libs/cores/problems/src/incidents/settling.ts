@@ -22,7 +22,8 @@ import type { Facts, Watched } from '../input/facts.js';
 import { findRepair } from '../input/fault.js';
 import { isAnyBlindTo } from '../input/observation.js';
 import { isSlowdown, type JudgedProblem, listConcernedKeys, type Past } from '../input/past.js';
-import { readLastWords, parseMention } from '../input/prose.js';
+import { parseLastWords } from '../input/prose.js';
+import { readLastWords } from '../input/reasons.js';
 import { mayBeOfServer } from '../links/by-names.js';
 import type { Cause, SlowCause } from '../links/cause.js';
 import type { Graph } from '../links/graph.js';
@@ -211,7 +212,7 @@ function isOwnLoss({ member, condition }: MemberSymptom, { reports }: Facts): bo
   const lastWords = member.status === 'DOWN' ? readLastWords(member) : reports?.findEarlierLastWords(member.nodeId);
   if (!lastWords) return true;
   const hasExitedDeliberately = reports?.crashes.some((crash) => crash.nodeId === member.nodeId && crash.isDeliberate);
-  return !parseMention(lastWords).isOfConnection && !hasExitedDeliberately;
+  return !parseLastWords(lastWords).isOfConnection && !hasExitedDeliberately;
 }
 
 /** Work that is quick again opens no problem. It does keep one open, because one quick report proves no repair. */

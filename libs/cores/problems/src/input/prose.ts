@@ -1,32 +1,10 @@
 /**
- * Extracts fields from sentences. The stored state, checks and crashes provide some facts only as text, and this
- * file is the only place in the diagnosis that reads such text. Give a new fact a field in the contracts instead
- * of a parser here.
+ * Reads the texts of foreign errors, as crashes, checks and consumers quote them. This file is the only place in the
+ * diagnosis that applies patterns to a text. Muster's own sentences are never read: their facts are fields.
  */
-import type { Failures, Problem } from '@muster/contracts';
-import { causeOf, failedCheckIn, isOfFailedRequests, lastWordsIn } from '@muster/explain';
-import { addressIn, type Crashes } from '@muster/reports';
+import type { Exit, Failures, Problem } from '@muster/contracts';
+import { addressIn } from '@muster/reports';
 import type { Watched } from './facts.js';
-
-/** Returns the way in which a member was lost, such as `ended`, `frozen`, `silent`, or `ordered` by an operator. */
-export const readLossKind = ({ reason }: Watched): ReturnType<typeof causeOf>['kind'] => causeOf(reason).kind;
-
-/** True if the member runs again after a failure, and has not been admitted to the cluster yet. */
-export const isBack = ({ status, reason }: Watched): boolean =>
-  status === 'JOINING' && /^(back after DOWN|restarted without a word|beats again after)/.test(reason);
-
-/** True if a member that is back has a new process. False if the old process was wrongly declared dead. */
-export const wasRestarted = ({ reason }: Watched): boolean => !reason.startsWith('beats again');
-
-/** Returns the member's last words, which are the error with which its process ended, or else an empty string. */
-export const readLastWords = ({ reason }: Watched): string => lastWordsIn(reason);
-
-/** Returns the name of the health check that the member fails. Returns undefined for a member that is down. */
-export const readFailedCheck = ({ failing, status }: Watched): string | undefined =>
-  failing?.cause === 'check' && status !== 'DOWN' ? failedCheckIn(failing.detail) : undefined;
-
-/** True if failed requests are the reason for the member's low health score. */
-export const isScoredForFailures = ({ reason }: Watched): boolean => isOfFailedRequests(reason);
 
 /** Each row pairs the URLs of a product with the words that error messages use for that product. */
 const PRODUCTS: readonly (readonly [url: RegExp, words: RegExp])[] = [
@@ -91,10 +69,35 @@ export function parseMention(text = ''): Mention {
   };
 }
 
+/** Returns the name and the error of the check that the member fails. The name often tells the product. */
+function quoteCheck({ failing }: Watched): string | undefined {
+  const facts = failing?.detailFacts;
+  return facts?.kind === 'check' ? `${facts.name}: ${facts.detail}` : undefined;
+}
+
+/** Returns the parts of last words that the process or its libraries wrote, and the names of what it called. */
+function quoteExit(exit: Exit | undefined): string {
+  if (exit === undefined) return '';
+  const parts = [
+    'error' in exit && exit.error,
+    'topic' in exit && exit.topic !== undefined && `kafka ${exit.topic}`,
+    'frames' in exit && exit.frames,
+    ...(exit.kind === 'exit'
+      ? [exit.failedCall?.target, exit.failedCall?.error, exit.handled?.error, exit.handled?.at]
+      : []),
+    'blockedAt' in exit && exit.blockedAt,
+    'stderr' in exit && exit.stderr,
+    'text' in exit && exit.text,
+  ];
+  return parts.filter(Boolean).join(', ');
+}
+
 /** Returns an id that is equal for members whose health checks fail with the same text. */
-export const identifyCheckError = ({ failing }: Watched): string | undefined => failing?.detail;
-export const parseCheckError = ({ failing }: Watched): Mention => parseMention(failing?.detail);
-export const parseLastWords = ({ lastWords }: Pick<Crashes, 'lastWords'>): Mention => parseMention(lastWords);
+export const identifyCheckError = quoteCheck;
+export const parseCheckError = (member: Watched): Mention => parseMention(quoteCheck(member));
+export const parseLastWords = (lastWords: Exit | undefined): Mention => parseMention(quoteExit(lastWords));
+/** True if the error with which a process ended says that a server refused its connection. */
+export const isConnectionRefused = (lastWords: Exit): boolean => quoteExit(lastWords).includes('ECONNREFUSED');
 
 /**
  * True if the name of the problem's cause ends with the given `HOST:PORT`, as `Kafka at broker:9092` does. The name

@@ -14,14 +14,8 @@ import {
   TOGETHER_MS,
 } from '@muster/reports';
 import { type Facts, buildServiceKey, type Watched } from '../input/facts.js';
-import {
-  identifyCheckError,
-  readLastWords,
-  parseMention,
-  parseCheckError,
-  parseLastWords,
-  readFailedCheck,
-} from '../input/prose.js';
+import { identifyCheckError, parseCheckError, parseLastWords } from '../input/prose.js';
+import { readFailedCheck, readLastWords } from '../input/reasons.js';
 import { countCalls, countFailedOrSlowCalls } from '../symptoms/of-calls.js';
 import { type Condition, type CrashSymptom, filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
@@ -38,7 +32,7 @@ const RUNNING_CONDITIONS: readonly Condition[] = ['marked', 'weak', 'not-ready']
  */
 export function mayBeOfServer(crash: Crashes): boolean {
   if (crash.via) return ['connect', 'timeout', 'auth', 'overload'].includes(crash.class ?? '');
-  return crash.isDeliberate === true || (crash.class !== 'bug' && parseLastWords(crash).isOfConnection);
+  return crash.isDeliberate === true || (crash.class !== 'bug' && parseLastWords(crash.lastWords).isOfConnection);
 }
 
 /**
@@ -53,7 +47,7 @@ function isCurrent({ crash, service }: CrashSymptom, { reports }: Facts): boolea
   if (isAtStart || isOfListedProcess) return true;
   const member = service.all.find((candidate) => candidate.nodeId === nodeId);
   const words = member?.status === 'DOWN' ? readLastWords(member) : reports?.findEarlierLastWords(nodeId);
-  return via || crash.isDeliberate ? Boolean(words) : parseMention(words).isOfConnection;
+  return via || crash.isDeliberate ? Boolean(words) : parseLastWords(words).isOfConnection;
 }
 
 /**
@@ -63,7 +57,7 @@ function isCurrent({ crash, service }: CrashSymptom, { reports }: Facts): boolea
 function findNamedUrl({ crash }: CrashSymptom, knownUrls: readonly string[]): string | undefined {
   const { via, targets } = crash;
   if (via) return knownUrls.find((url) => (addressIn(url)?.place ?? url) === addressIn(via)?.place) ?? via;
-  const mention = parseLastWords(crash);
+  const mention = parseLastWords(crash.lastWords);
   return (
     mention.findUrlAmong(targets) ?? mention.findUrlAmong(knownUrls) ?? (mention.place && `tcp://${mention.place}`)
   );

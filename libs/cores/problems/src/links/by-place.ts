@@ -4,7 +4,8 @@
  */
 import { MINOR_SHARE, PATTERN_FROM, sumBy, TOGETHER_MS } from '@muster/reports';
 import { findEarliest, findLatest, listServiceNames, type Watched } from '../input/facts.js';
-import { isBack, readLastWords, parseCheckError, readFailedCheck } from '../input/prose.js';
+import { parseCheckError } from '../input/prose.js';
+import { isBack, readFailedCheck, readLastWords } from '../input/reasons.js';
 import { type CallsSymptom, listMembersWithSymptoms, type Symptom } from '../symptoms/symptom.js';
 import { TRAITS } from '../topology/members.js';
 import type { Context, Topology } from '../topology/topology.js';
@@ -20,7 +21,7 @@ export const listTroubleStart = ({ failing, status, changedAtUnixMs }: Watched):
  * may have lost its host.
  */
 export const isLostSilently = (member: Watched): boolean =>
-  member.status === 'SUSPECT' || (member.status === 'DOWN' && readLastWords(member) === '');
+  member.status === 'SUSPECT' || (member.status === 'DOWN' && readLastWords(member) === undefined);
 
 const isLostOrBack = (member: Watched): boolean => isLostSilently(member) || isBack(member);
 

@@ -6,7 +6,7 @@
 import { isOwnMember } from '@muster/membership';
 import { LOST_SHARE, PATTERN_FROM } from '@muster/reports';
 import { type Facts, listServiceNames, type Watched } from '../input/facts.js';
-import { isBack, readLastWords, readLossKind } from '../input/prose.js';
+import { isBack, readLastWords, readLossKind } from '../input/reasons.js';
 import { isSilencedBy } from '../symptoms/of-withheld.js';
 import { filterByKind } from '../symptoms/symptom.js';
 import { listServing } from '../topology/members.js';
@@ -76,7 +76,7 @@ function findBrakedZones(members: readonly Watched[], { brakes }: Facts): Set<st
 /** True if most members of the zone are down, while members in other zones still serve. */
 function isNewlyLost(zone: Zone, zones: readonly Zone[]): boolean {
   // A member that reported an error before it ended is not counted, because its host was still working.
-  const down = zone.lost.filter((member) => member.status === 'DOWN' && readLastWords(member) === '');
+  const down = zone.lost.filter((member) => member.status === 'DOWN' && readLastWords(member) === undefined);
   if (down.length < PATTERN_FROM || down.length <= LOST_SHARE.from * zone.members.length) return false;
   const lostServices = new Set(down.map(({ service }) => service));
   const servingElsewhere = zones.flatMap((other) => (other === zone ? [] : listServing(other.members)));

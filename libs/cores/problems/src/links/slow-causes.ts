@@ -2,7 +2,7 @@
 import { findCommonestFailure } from '@muster/reports';
 import { hasWaited, isDefect } from '../input/errors.js';
 import { mayHideTrouble, mayWaitBeforeServer } from '../input/observation.js';
-import { readLossKind } from '../input/prose.js';
+import { readLossKind } from '../input/reasons.js';
 import type { CallsSymptom, SlowSymptom, Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { Fault } from './added-time.js';

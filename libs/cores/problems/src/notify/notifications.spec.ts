@@ -90,7 +90,7 @@ test('whatever happens, openings and closings of a key alternate, and in the end
       for (const { what, nodeId, seconds } of steps) {
         if (what === 'elect') world.elect();
         else if (what === 'receiver') world.isReceiverUp = !world.isReceiverUp;
-        else world.set(nodeId, what, what === 'JOINING' ? 'back after DOWN' : CRASH);
+        else world.set(nodeId, what, what === 'JOINING' ? { kind: 'returned', after: 'DOWN' } : CRASH);
         world.run(seconds);
       }
       world.isReceiverUp = true;

@@ -1,6 +1,8 @@
 /** @slow */
 import type { Beat } from '@muster/contracts';
+import { faultFields } from '@muster/explain';
 import fc from 'fast-check';
+import { crashed } from '../../testing/reasons.js';
 import { CRASH, SETTINGS, World } from '../../testing/world.js';
 import { edited } from '../state/problem-state.js';
 import type { Line } from './lines.js';
@@ -92,7 +94,7 @@ test('a rollout from before the recording is still named', () => {
   world.run(5);
   world.report('shop-1', { state: 'left' });
   world.run(1);
-  world.set('shop-1', 'HEALTHY', '', { incarnation: 9, tags: { version: '2' } });
+  world.set('shop-1', 'HEALTHY', undefined, { incarnation: 9, tags: { version: '2' } });
   world.report('shop-1', { seq: 1 });
   world.run(1);
   world.report('shop-1', WELL);
@@ -144,9 +146,10 @@ test('a replay that disagrees with the recording says at which tick', () => {
 test('without texts, no quotation is left in heartbeats, members or stored problems', () => {
   const world = new RecordedWorld();
   world.report('shop-1', FAILING);
-  world.set(world.add('mail', 1), 'DOWN', `${CRASH}; last words: it ended on an uncaught Error: no Jane`);
-  const failing = { cause: 'check', detail: 'fails the check db: no Jane', isTotal: true, isOut: true, sinceUnixMs: 1 };
-  world.set(world.add('web', 1), 'DEGRADED', failing.detail, { failing });
+  world.set(world.add('mail', 1), 'DOWN', crashed({ kind: 'exception', error: 'Error: no Jane' }));
+  const fault = { kind: 'check', name: 'db', detail: 'no Jane' } as const;
+  const failing = { cause: 'check', ...faultFields(fault), isTotal: true, isOut: true, sinceUnixMs: 1 };
+  world.set(world.add('web', 1), 'DEGRADED', { kind: 'failing', fault }, { failing });
   world.run(70);
   const lines = world.lines().map(withoutTexts);
   expect([world.lines(), lines].map((all) => JSON.stringify(all).includes('Jane'))).toEqual([true, false]);

@@ -1,8 +1,12 @@
 /** Turns each tick into a line of a recording that holds only what has changed since the previous tick. */
+import type { Reason } from '@muster/contracts';
+import { reasonFields, reasonOf } from '@muster/explain';
 import type { Watched } from '../input/facts.js';
 import type { ProblemEdit } from '../state/problem-state.js';
 import type { StepState, Tick } from '../step/step.js';
 import { summarizeEdits, type TickLine } from './lines.js';
+
+const QUOTING_FIELDS = new Set(['error', 'stderr', 'detail', 'comment', 'text']);
 
 /**
  * Encodes consecutive ticks. The first line of a new encoder holds the complete state, and
@@ -46,8 +50,15 @@ export class TickEncoder {
     this.lastMembers = members;
     return members.flatMap((member, index) => {
       if (isUnchanged(member, lastMembers?.[index])) return [];
-      return [[index, { ...member, reason: this.redact(member.reason) }] as const];
+      return [[index, { ...member, ...reasonFields(this.redactQuotations(reasonOf(member))) }] as const];
     });
+  }
+
+  /** Redacts what a reason quotes from applications and operators. */
+  private redactQuotations(reason: Reason): Reason {
+    const redactField = (name: string, value: unknown): unknown =>
+      typeof value === 'string' && QUOTING_FIELDS.has(name) ? this.redact(value) : value;
+    return JSON.parse(JSON.stringify(reason, redactField)) as Reason;
   }
 }
 

@@ -2,7 +2,7 @@
 import type { CoverageFacts, Reports } from '@muster/reports';
 import type { Facts, Watched } from '../input/facts.js';
 import type { JudgedProblem } from '../input/past.js';
-import { readLossKind } from '../input/prose.js';
+import { readLossKind } from '../input/reasons.js';
 import { isOfUnheldPartitions } from '../symptoms/of-partitions.js';
 
 /** A member that is only silent or frozen may still be in its groups. */

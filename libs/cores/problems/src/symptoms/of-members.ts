@@ -11,7 +11,7 @@ import {
   WINDOW_MS,
 } from '@muster/reports';
 import { type Facts, findLatest, convertToUnixMs, getFreshReport, isDealtWith, type Watched } from '../input/facts.js';
-import { isBack, isScoredForFailures, readLastWords, readLossKind } from '../input/prose.js';
+import { isBack, isScoredForFailures, readLastWords, readLossKind } from '../input/reasons.js';
 import { isExcused } from '../topology/members.js';
 import { compareReleases, listRollouts } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
@@ -179,13 +179,14 @@ function reconstructOlderCrashes(reported: readonly Crashes[], { members, report
   const reportedIds = new Set(reported.map(({ nodeId }) => nodeId));
   return members
     .filter((member) => member.status === 'DOWN' && !isExcused(member))
-    .filter((member) => !reportedIds.has(member.nodeId) && readLastWords(member) !== '')
-    .map((member) => {
+    .filter((member) => !reportedIds.has(member.nodeId))
+    .flatMap((member) => {
+      const lastWords = readLastWords(member);
+      if (lastWords === undefined) return [];
       const { nodeId, service, changedAtUnixMs } = member;
       const agoMs = nowUnixMs - changedAtUnixMs;
       const times = { firstAgoMs: agoMs, lastAgoMs: agoMs, gapMs: 0 };
       const targets = reports?.findReport(member)?.calls.map(({ to }) => to) ?? [];
-      const lastWords = readLastWords(member);
       return { nodeId, service, count: 1, isAtStart: false, version: undefined, lastWords, targets, ...times };
     });
 }

@@ -15,7 +15,7 @@ import {
 } from '@muster/reports';
 import { convertToUnixMs, type Facts, findEarliest, findLatest, getFreshReport, type Watched } from '../input/facts.js';
 import { listConcernedKeys } from '../input/past.js';
-import { readLossKind } from '../input/prose.js';
+import { readLossKind } from '../input/reasons.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { KeptOutSymptom, LockedOutSymptom, ShedSymptom, Symptom, TurnedAwaySymptom } from './symptom.js';
 

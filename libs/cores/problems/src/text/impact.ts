@@ -1,6 +1,6 @@
 /** Says in one sentence what users suffer, or that Muster sees no harm. */
-import { formatCount, formatNames, formatSeconds, formatShare, plain } from '@muster/explain';
-import { ALL_ROUTES, formatWork, isDestination, isHandler, USELESS_MS } from '@muster/reports';
+import { formatCount, formatNames, formatSeconds, formatShare, formatWork, plain } from '@muster/explain';
+import { ALL_ROUTES, isDestination, isHandler, USELESS_MS } from '@muster/reports';
 import { extractKeyName } from '../input/facts.js';
 import { findPresentShare, type Harm, type HarmKind } from '../severity/harm.js';
 import type { RatedIncident } from '../severity/severity.js';

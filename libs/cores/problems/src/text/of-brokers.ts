@@ -1,7 +1,7 @@
 /** Words the failures of a Kafka cluster, or of the topic or broker in it that fails. */
-import { formatCount, formatNames, plain } from '@muster/explain';
+import { formatCount, formatNames, formatWork, plain } from '@muster/explain';
 import { formatDescribeTopicCommand, formatLeaderlessCommand, formatTopicAclsCommand } from '@muster/report-texts';
-import { countFailuresOrStreak, formatWork, listCallingServices, sumBy } from '@muster/reports';
+import { countFailuresOrStreak, listCallingServices, sumBy } from '@muster/reports';
 import { extractKeyName } from '../input/facts.js';
 import type { BrokersCause } from '../links/cause.js';
 import { type KafkaAnswer, type KafkaAnswerKind, listKafkaAnswers } from '../links/kafka-answers.js';

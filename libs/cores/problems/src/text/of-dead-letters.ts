@@ -1,7 +1,15 @@
 /** Words the records that a handler passes on to another topic after an error. */
-import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
+import {
+  asSentence,
+  formatCount,
+  formatNames,
+  formatNumber,
+  formatSeconds,
+  formatShare,
+  formatWork,
+  plain,
+} from '@muster/explain';
 import { formatFailure } from '@muster/report-texts';
-import { formatWork } from '@muster/reports';
 import type { Facts } from '../input/facts.js';
 import { describeFailingHandler, lookFor } from '../input/observation.js';
 import type { DeadLettersSymptom } from '../symptoms/loss.js';

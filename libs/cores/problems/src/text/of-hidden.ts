@@ -1,15 +1,16 @@
 /** Words the trouble that fails no work: caught errors, lost writes, and topics that have dried up. */
 import type { CountedError } from '@muster/contracts';
-import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
 import {
-  FAILURES_MIN,
-  findTopicOfInput,
+  asSentence,
+  formatCount,
+  formatNames,
+  formatNumber,
+  formatSeconds,
+  formatShare,
   formatWork,
-  isRequest,
-  isUncountedWork,
-  sumBy,
-  WINDOW_MS,
-} from '@muster/reports';
+  plain,
+} from '@muster/explain';
+import { FAILURES_MIN, findTopicOfInput, isRequest, isUncountedWork, sumBy, WINDOW_MS } from '@muster/reports';
 import { type Facts, findEarliest, getFreshReport } from '../input/facts.js';
 import { losesWrites, type DrySymptom, type LossSymptom } from '../symptoms/loss.js';
 import { filterByKind, listMembersWithSymptoms } from '../symptoms/symptom.js';

@@ -1,8 +1,17 @@
 /** Words good work that is lost without a failure: work that is rejected instead, and work that no longer arrives. */
 import type { CountedError } from '@muster/contracts';
-import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
+import {
+  asSentence,
+  formatCount,
+  formatNames,
+  formatNumber,
+  formatSeconds,
+  formatShare,
+  formatWork,
+  plain,
+} from '@muster/explain';
 import { formatTargetSummary } from '@muster/report-texts';
-import { formatWork, NEARLY_ALL } from '@muster/reports';
+import { NEARLY_ALL } from '@muster/reports';
 import { isAnyBlindTo } from '../input/observation.js';
 import { areMasked, findRefusals } from '../links/refusals.js';
 import {

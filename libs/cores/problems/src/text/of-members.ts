@@ -4,6 +4,7 @@ import {
   briefly,
   formatCount,
   formatNames,
+  formatNearLimit,
   formatNumber,
   formatSeconds,
   NO_LAST_WORDS,
@@ -18,9 +19,9 @@ import {
   formatWhyCommand,
   withPodLastWords,
 } from '@muster/report-texts';
-import { formatNearLimit, formatPod, sumBy } from '@muster/reports';
+import { formatPod, sumBy } from '@muster/reports';
 import { type Facts, convertToUnixMs, type Watched } from '../input/facts.js';
-import { readLastWords, readLossKind, wasRestarted } from '../input/prose.js';
+import { readLastWords, readLossKind, wasRestarted } from '../input/reasons.js';
 import type { CauseOf, MemberKind } from '../links/cause.js';
 import type { LimitSymptom } from '../symptoms/symptom.js';
 import { COORDINATOR } from '../topology/topology.js';
@@ -32,7 +33,8 @@ import {
   chooseVerb,
   formatMembersTitle,
   joinSentences,
-  quoteStored,
+  quoteLastWords,
+  quoteMark,
   type Verbs,
 } from './phrases.js';
 import { adviseOnRelease, formatOnRelease } from './rollouts.js';
@@ -54,7 +56,7 @@ interface Concerned {
 
 function findConcerned(cause: CauseOf<MemberKind>, { reports }: Facts): Concerned {
   const members = listConcernedMembers(cause).map((member) => withPodLastWords(member, reports));
-  return { members, example: members.find((member) => readLastWords(member) !== '') ?? (members[0] as Watched) };
+  return { members, example: members.find((member) => readLastWords(member) !== undefined) ?? (members[0] as Watched) };
 }
 
 /** Says what Kubernetes knows about the end of a member, as a sentence and as an entry for the timeline. */
@@ -81,7 +83,7 @@ const VERBS_BY_LOSS: Readonly<Record<string, Verbs>> = {
 export const wordLost: Wording<'lost'> = (cause, { facts }) => {
   const { members, example } = findConcerned(cause, facts);
   const isDown = example.status === 'DOWN';
-  const hasLastWords = readLastWords(example) !== '';
+  const hasLastWords = readLastWords(example) !== undefined;
   const areAlike = members.every((member) => readLossKind(member) === readLossKind(example));
   const downVerbs = areAlike ? VERBS_BY_LOSS[readLossKind(example)] : undefined;
   const verbs = isDown ? downVerbs : (['may be down', 'may be down'] as const);
@@ -115,8 +117,8 @@ const adviseToForget = ({ service, nodeId }: Watched): string =>
 export const wordDamped: Wording<'damped'> = (cause, { facts }) => {
   const { members, example } = findConcerned(cause, facts);
   const isDown = example.status === 'DOWN';
-  const lastWords = isDown ? readLastWords(example) : (facts.reports?.findEarlierLastWords(example.nodeId) ?? '');
-  const lastEnd = isDown ? briefly(example, facts.nowUnixMs) : quoteStored(lastWords);
+  const lastWords = isDown ? readLastWords(example) : facts.reports?.findEarlierLastWords(example.nodeId);
+  const lastEnd = isDown ? briefly(example, facts.nowUnixMs) : quoteLastWords(lastWords);
   const pod = wordPod(example, facts);
   return {
     ...pod,
@@ -126,7 +128,7 @@ export const wordDamped: Wording<'damped'> = (cause, { facts }) => {
       pod.reason,
       'A flapping member gets no requests until it has been stable for a while.',
     ),
-    advice: lastWords === '' ? ASK_SUPERVISOR : FIX_THE_CAUSE,
+    advice: lastWords === undefined ? ASK_SUPERVISOR : FIX_THE_CAUSE,
   };
 };
 
@@ -152,7 +154,7 @@ export const wordBack: Wording<'back'> = (cause, { facts }) => {
   const pod = wordPod(isRestarted ? example : undefined, facts);
   const history = joinSentences(
     isRestarted ? 'It went down and was restarted.' : 'It was marked as down, but kept running.',
-    quoteStored(lastWords),
+    quoteLastWords(lastWords),
     pod.reason,
     'It gets few requests until it has been stable for a while.',
   );
@@ -173,7 +175,7 @@ const VERBS_BY_MARK: Readonly<Record<string, Verbs>> = {
 
 export const wordMarked: Wording<'marked'> = (cause, { facts }) => {
   const { members, example } = findConcerned(cause, facts);
-  const { cause: mark = '', detail = '' } = example.failing ?? {};
+  const mark = example.failing?.cause ?? '';
   const status = example.failing?.refusedStatus;
   if (status !== undefined && members.every((member) => member.failing?.refusedStatus === status))
     return {
@@ -182,7 +184,7 @@ export const wordMarked: Wording<'marked'> = (cause, { facts }) => {
         `return ${status} where their peers succeed`,
       ]),
       reason: joinSentences(
-        attributeSentence(example, members, quoteStored(detail)),
+        attributeSentence(example, members, quoteMark(example.failing)),
         'Gateways send its requests to the other members.',
       ),
       advice: `Compare the settings, keys and release of ${example.nodeId} with those of the other members.`,
@@ -190,7 +192,10 @@ export const wordMarked: Wording<'marked'> = (cause, { facts }) => {
   const verbs = members.every(({ failing }) => failing?.cause === mark) ? VERBS_BY_MARK[mark] : undefined;
   return {
     title: formatMembersTitle(cause.service, members, verbs ?? ['is failing', 'are failing']),
-    reason: joinSentences(attributeSentence(example, members, quoteStored(detail)), formatHotFunction(members, facts)),
+    reason: joinSentences(
+      attributeSentence(example, members, quoteMark(example.failing)),
+      formatHotFunction(members, facts),
+    ),
     advice: adviseOnMember({ ...example, status: 'DEGRADED' }),
   };
 };
@@ -199,7 +204,7 @@ export const wordNotReady: Wording<'not-ready'> = (cause, { facts }) => {
   const { members, example } = findConcerned(cause, facts);
   return {
     title: formatMembersTitle(cause.service, members, ['is not becoming ready', 'are not becoming ready']),
-    reason: attributeSentence(example, members, quoteStored(example.failing?.detail)),
+    reason: attributeSentence(example, members, quoteMark(example.failing)),
     advice: adviseOnMember(example),
   };
 };
@@ -250,7 +255,7 @@ export const wordCrashes: Wording<'crash'> = ({ service, symptoms }, { facts, re
     title: `${formatNames(nodeIds)} ${verb}${onRelease}`,
     reason: joinSentences(
       nodeIds.length > 1 && `${latest.nodeId}:`,
-      quoteStored(latest.lastWords),
+      quoteLastWords(latest.lastWords),
       crashCount !== 1 && `${formatCount(crashCount, 'crash', 'crashes')} in ${formatSeconds(spanMs)}.`,
       pod.reason,
     ),

@@ -1,7 +1,6 @@
 /** Words a scheduled job that has missed its time, or whose run hangs. */
-import { formatMs, TimeZone } from '@muster/explain';
+import { formatMs, formatWork, TimeZone } from '@muster/explain';
 import { formatResolveCommand } from '@muster/report-texts';
-import { formatWork } from '@muster/reports';
 import type { MissedSymptom } from '../symptoms/symptom.js';
 import type { Wording } from './words.js';
 

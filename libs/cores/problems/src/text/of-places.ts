@@ -2,13 +2,13 @@
 import { briefly, formatCount, formatNames, formatNumber } from '@muster/explain';
 import { withPodLastWords } from '@muster/report-texts';
 import { listServiceNames, type Watched } from '../input/facts.js';
-import { isBack, readLastWords } from '../input/prose.js';
+import { isBack, readLastWords } from '../input/reasons.js';
 import { isLostSilently } from '../links/by-place.js';
 import { listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
 import { NO_ZONE } from '../topology/members.js';
 import { COORDINATOR, type Topology } from '../topology/topology.js';
 import { blameZone, nameTrait } from '../verdict/suspects.js';
-import { chooseVerb, formatSharedTrait, joinSentences, listNodeIds, quoteStored } from './phrases.js';
+import { chooseVerb, formatSharedTrait, joinSentences, listNodeIds, quoteLastWords, quoteMark } from './phrases.js';
 import type { Wording } from './words.js';
 
 const BRAKE_HOLDS = 'This looks like one shared failure, so no member is marked as down for missing heartbeats alone.';
@@ -26,7 +26,7 @@ export const wordZone: Wording<'zone'> = ({ zone, members, lost, back, isBraked,
   const { kind, name } = blameZone(zone, named);
   const lostPart = formatPart(lost.length, named.length);
   const are = chooseVerb(lost.length, 'is', 'are');
-  const hasNothingToPointTo = kind === 'unknown' && lost.every((member) => readLastWords(member) === '');
+  const hasNothingToPointTo = kind === 'unknown' && lost.every((member) => readLastWords(member) === undefined);
   if (back.length > lost.length)
     return { title: `The members of ${name} are coming back`, reason: `${lostPart} ${are} still down.`, advice: WAIT };
   if (isCutOff)
@@ -57,9 +57,9 @@ function formatLoss(lost: readonly Watched[], topology: Topology): string {
   const services = listServiceNames(lost);
   const unserved = services.filter((name) => topology.getService(name).servingCount === 0);
   const coordinators = listNodeIds(lost.filter(({ service }) => service === COORDINATOR));
-  const withLastWords = lost.find((member) => readLastWords(member) !== '');
+  const withLastWords = lost.find((member) => readLastWords(member) !== undefined);
   return joinSentences(
-    withLastWords && `${withLastWords.nodeId}: ${quoteStored(readLastWords(withLastWords))}`,
+    withLastWords && `${withLastWords.nodeId}: ${quoteLastWords(readLastWords(withLastWords))}`,
     `They belong to ${formatNames(services, 5)}.`,
     unserved.length === 0
       ? `${services.length === 1 ? 'It' : 'Each of these'} still has a working member.`
@@ -101,7 +101,7 @@ export const wordCheck: Wording<'check'> = ({ check, symptoms }) => {
   const example = members.find(({ status }) => status !== 'JOINING');
   return {
     title: `Health check ${check} is failing in ${formatNames(listServiceNames(members))}`,
-    reason: `${formatCount(members.length, 'member')} are failing it. ${example?.nodeId}: ${quoteStored(example?.failing?.detail)}`,
+    reason: `${formatCount(members.length, 'member')} are failing it. ${example?.nodeId}: ${quoteMark(example?.failing)}`,
     advice: `Check the system that the health check ${check} tests: these services share it.`,
   };
 };

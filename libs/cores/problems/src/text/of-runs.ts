@@ -2,7 +2,7 @@
 import { formatNames, formatNumber } from '@muster/explain';
 import { formatResolveCommand } from '@muster/report-texts';
 import type { RunSymptom } from '../symptoms/symptom.js';
-import { quoteStored } from './phrases.js';
+import { quoteLastWords } from './phrases.js';
 import type { Wording } from './words.js';
 
 export const wordFailedRun: Wording<'run'> = ({ key, symptoms }) => {
@@ -11,7 +11,7 @@ export const wordFailedRun: Wording<'run'> = ({ key, symptoms }) => {
   const others = otherNodeIds.length === 0 ? '' : ` It has also failed on ${formatNames(otherNodeIds)}.`;
   return {
     title: `${service}: the job ${name} has failed`,
-    reason: `${runs} on ${nodeId}. ${quoteStored(lastWords)}${others}`,
+    reason: `${runs} on ${nodeId}. ${quoteLastWords(lastWords)}${others}`,
     advice: `Fix the error in the details, and run the job again. A good run${isOfHost ? ' on the same host' : ''} resolves this. If none will follow, run ${formatResolveCommand(key)}`,
   };
 };

@@ -1,5 +1,14 @@
 /** Words the causes that lie in a server or in a called service. */
-import { asSentence, capital, formatCount, formatNames, formatNumber, formatSeconds, plain } from '@muster/explain';
+import {
+  asSentence,
+  capital,
+  formatCount,
+  formatNames,
+  formatNumber,
+  formatSeconds,
+  formatWork,
+  plain,
+} from '@muster/explain';
 import {
   chooseCallNouns,
   findDatabaseAdvice,
@@ -16,7 +25,6 @@ import {
   CLEAR_SHARE,
   type Crashes,
   DRASTIC,
-  formatWork,
   HANDFUL,
   stripPort,
   formatAddressName,
@@ -33,6 +41,7 @@ import {
 import { isBadGateway, isErrorStatus } from '../input/errors.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
 import { FAILING_OR_BLOCKED_WORK, isAnyBlindTo, lookFor, mayHideTrouble } from '../input/observation.js';
+import { isConnectionRefused } from '../input/prose.js';
 import { mayWaitElsewhere } from '../links/by-callee.js';
 import { findResolvedName } from '../links/by-step.js';
 import type { DependencyCause } from '../links/cause.js';
@@ -45,7 +54,7 @@ import { blameServices } from '../verdict/suspects.js';
 import { formatServerIdentity } from './addresses.js';
 import { formatCountedError } from './of-hidden.js';
 import { type Detail, NO_DETAIL, wordOverload, wordSlowOperation, wordStall } from './operations.js';
-import { chooseVerb, formatSharedTrait, joinSentences, quoteStored, wordSighting } from './phrases.js';
+import { chooseVerb, formatSharedTrait, joinSentences, quoteLastWords, wordSighting } from './phrases.js';
 import { adviseOnRelease } from './rollouts.js';
 import { adviseOnHang, findAdviceFor, formatUnseenHang, UNSEEN_WAIT } from './runtimes.js';
 import type { Wording, Words } from './words.js';
@@ -187,7 +196,7 @@ const REFUSALS = new Map([
 ]);
 
 function formatLostConnection({ lastWords, isAtStart }: Crashes): string {
-  if (lastWords.includes('ECONNREFUSED')) return 'refuses connections';
+  if (isConnectionRefused(lastWords)) return 'refuses connections';
   return isAtStart ? 'is unreachable' : 'dropped its connections';
 }
 
@@ -196,7 +205,7 @@ export const wordDropped: Wording<'dropped'> = ({ address, crashes }) => {
   const refusal = REFUSALS.get(crash.class ?? '');
   return {
     title: `${formatAddressName(address)} ${refusal?.state ?? formatLostConnection(crash)}`,
-    reason: `${formatCount(crashes.length, 'member')} crashed because of it. ${crash.nodeId}: ${quoteStored(crash.lastWords)}`,
+    reason: `${formatCount(crashes.length, 'member')} crashed because of it. ${crash.nodeId}: ${quoteLastWords(crash.lastWords)}`,
     advice:
       refusal?.advice ??
       `Check that the server at ${address.place} is running, and restart the crashed members if nothing else does. Later, handle the error, so that a lost connection crashes no process.`,

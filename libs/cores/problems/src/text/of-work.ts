@@ -1,13 +1,22 @@
 /** Words the requests, messages and jobs that fail in their own service. */
 import type { FailureClass, Failures } from '@muster/contracts';
-import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
+import {
+  asSentence,
+  formatCount,
+  formatFailedWork,
+  formatNames,
+  formatNumber,
+  formatSeconds,
+  formatShare,
+  formatWork,
+  plain,
+} from '@muster/explain';
 import { formatFailure } from '@muster/report-texts';
 import {
   ALL_ROUTES,
   classifyFailure,
   computeTallyShare,
   countFailuresOrStreak,
-  formatWork,
   HANDFUL,
   haveOtherShares,
   isRequest,
@@ -38,6 +47,7 @@ import {
   formatUsualShare,
   joinSentences,
   listNodeIds,
+  quoteMark,
   wordSighting,
 } from './phrases.js';
 import { adviseOnRelease, formatOnRelease } from './rollouts.js';
@@ -167,8 +177,12 @@ function formatUnnamedRoutes({ member }: WorkSymptom, symptoms: RouteSymptoms, {
   if (failed === 0) {
     // The only figures are those from the moment when the member was marked as failing. They are old, so the text
     // leaves out their time span and their comparison with other members.
-    const figures = member.failing?.detail.replace(/ in the last \d+ s.*/, ' when it was flagged') ?? '';
-    return attributeSentence(member, members, asSentence(figures));
+    const fault = member.failing?.detailFacts;
+    const figures =
+      fault?.kind === 'errors'
+        ? asSentence(`${formatFailedWork(fault)} when it was flagged`)
+        : quoteMark(member.failing);
+    return attributeSentence(member, members, figures);
   }
   const count = sumBy(symptoms, countRouteRequests);
   const share = formatShare(failed / count);

@@ -1,9 +1,17 @@
 /**
  * Says which operation, route or caller is behind a problem, such as a slow query or a route that holds connections.
  */
-import { formatCount, formatMs, formatNames, formatNumber, formatSeconds, formatShare } from '@muster/explain';
+import {
+  formatCount,
+  formatMs,
+  formatNames,
+  formatNumber,
+  formatSeconds,
+  formatShare,
+  formatWork,
+} from '@muster/explain';
 import { findDatabaseAdvice, chooseCallNouns } from '@muster/report-texts';
-import { type Calls, formatWork, listCallingServices, sumBy, type Target } from '@muster/reports';
+import { type Calls, listCallingServices, sumBy, type Target } from '@muster/reports';
 import type { Facts, Watched } from '../input/facts.js';
 import { computeMeanDurationMs, divideOrZero } from '../links/added-time.js';
 import {

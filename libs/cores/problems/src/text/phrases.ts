@@ -1,5 +1,16 @@
 /** Builds the phrases that the texts of several causes share. */
-import { asSentence, formatCount, formatMs, formatNumber, plain, rewordStored, formatShare } from '@muster/explain';
+import type { Exit, Failing } from '@muster/contracts';
+import {
+  asSentence,
+  faultDetailOf,
+  formatCount,
+  formatExit,
+  formatFault,
+  formatMs,
+  formatNumber,
+  formatShare,
+  plain,
+} from '@muster/explain';
 import { isHandler, isJob, isOtherRelease } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import type { Sighting } from '../input/observation.js';
@@ -32,8 +43,13 @@ export function chooseWorkNoun(route: string): string {
   return isJob(route) ? 'run' : 'request';
 }
 
-/** Makes a sentence of a stored text, such as an exit reason, in the words in which it is displayed. */
-export const quoteStored = (text: string | undefined): string => asSentence(rewordStored(text ?? ''));
+/** Makes a sentence of last words. It is empty if there are none. */
+export const quoteLastWords = (lastWords: Exit | undefined): string =>
+  lastWords ? asSentence(formatExit(lastWords)) : '';
+
+/** Makes a sentence of what a member fails at. It is empty if the member has no such mark. */
+export const quoteMark = (failing: Failing | undefined): string =>
+  failing ? asSentence(formatFault(faultDetailOf(failing))) : '';
 
 /** Says where to begin with an error. `place` is where it was thrown, if that is known. */
 export const adviseOnPlace = (service: string, place: string | undefined): string =>

@@ -1,7 +1,7 @@
 /** Formats the figures of a slowdown, each beside its usual value. */
-import { asSentence, formatMs, formatNames, formatShare } from '@muster/explain';
+import { asSentence, formatMs, formatNames, formatShare, formatWork } from '@muster/explain';
 import { chooseCallNouns } from '@muster/report-texts';
-import { exceededMs, formatWork, LEVELS, type Totals } from '@muster/reports';
+import { exceededMs, LEVELS, type Totals } from '@muster/reports';
 import { type Comparison, computeMeanDurationMs, divideOrZero, type Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';
 import { joinSentences, listNodeIds } from './phrases.js';

@@ -2,7 +2,7 @@
 import { canAnswer, isInRotation, releaseIn, roleOf, servingOf } from '@muster/membership';
 import { addressIn } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
-import { readLossKind } from '../input/prose.js';
+import { readLossKind } from '../input/reasons.js';
 
 /**
  * True if the member is not expected to serve, because it has left, was replaced, or was taken out by an operator.

@@ -2,7 +2,7 @@
 import type { ProblemKind } from '@muster/contracts';
 import { findEarliest, type Facts, findLatest, type Watched } from '../input/facts.js';
 import type { Fault } from '../input/fault.js';
-import { isBack, wasRestarted } from '../input/prose.js';
+import { isBack, wasRestarted } from '../input/reasons.js';
 import { isLostSilently, listTroubleStart } from '../links/by-place.js';
 import type { CauseOf, MemberKind } from '../links/cause.js';
 import { listMembersWithSymptoms } from '../symptoms/symptom.js';

@@ -1,7 +1,8 @@
 /** Defines an example of a message, and the small shop in which most examples happen. */
 import type { CallReport, ExitReport, Failures, Results } from '@muster/contracts';
 import type { CauseKind } from '../../src/links/traits.js';
-import { CRASH, World } from '../world.js';
+import { crashed } from '../reasons.js';
+import { World } from '../world.js';
 
 export interface Example {
   /** The kind of cause that must lead the message. */
@@ -96,7 +97,12 @@ export class Shop extends World {
 
   mark(name: string, status: 'DEGRADED' | 'JOINING', check: string): void {
     const failing = { cause: 'check', detail: `it fails the check ${check}`, isTotal: true, isOut: true };
-    this.set(this.of(name), status, '', { failing: { ...failing, sinceUnixMs: this.nowUnixMs } });
+    this.set(
+      this.of(name),
+      status,
+      { kind: 'text', text: '' },
+      { failing: { ...failing, sinceUnixMs: this.nowUnixMs } },
+    );
   }
 
   exit(nodeId: string, ending: Partial<ExitReport>): void {
@@ -108,7 +114,7 @@ export class Shop extends World {
 
   crash(nodeId: string, error: string, frames: string): void {
     this.exit(nodeId, { error, frames });
-    this.set(nodeId, 'DOWN', `${CRASH}; last words: it ended on an uncaught ${error}, at ${frames}`);
+    this.set(nodeId, 'DOWN', crashed({ kind: 'exception', error, frames }));
   }
 
   /** Each running member answers five requests a second. Two of them fail while one of its routes fails. */

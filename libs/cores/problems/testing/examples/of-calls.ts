@@ -35,7 +35,7 @@ export const OF_CALLS: readonly Example[] = [
     'restart',
     'A member was called while it restarted.',
     (shop) => {
-      shop.set(shop.of('orders'), 'HEALTHY', '', { incarnation: 9 });
+      shop.set(shop.of('orders'), 'HEALTHY', undefined, { incarnation: 9 });
       shop.report(shop.of('orders'), { seq: 1 });
       shop.failCheckout(NOT_LISTENING);
     },

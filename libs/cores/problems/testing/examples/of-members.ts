@@ -54,12 +54,17 @@ export const OF_MEMBERS: readonly Example[] = [
     shop.set('orders-1', 'DOWN', CRASH, { marks: ['damped'] }),
   ),
   inShop('stalls', 'Long computations block the event loop of all members.', (shop) =>
-    shop.set(shop.of('billing'), 'SUSPECT', 'its main loop has not moved for 0.7 s', { marks: ['damped'] }),
+    shop.set(shop.of('billing'), 'SUSPECT', { kind: 'blocked', forMs: 700 }, { marks: ['damped'] }),
   ),
   inShop('back', 'A member has crashed, and was restarted.', (shop) => {
     shop.crash('orders-1', BUG.error, BUG.at);
     shop.run(1);
-    shop.set('orders-1', 'JOINING', 'back after DOWN', { incarnation: 9, failedAtUnixMs: shop.nowUnixMs });
+    shop.set(
+      'orders-1',
+      'JOINING',
+      { kind: 'returned', after: 'DOWN' },
+      { incarnation: 9, failedAtUnixMs: shop.nowUnixMs },
+    );
   }),
   inShop(
     'marked',
@@ -79,7 +84,8 @@ export const OF_MEMBERS: readonly Example[] = [
   inShop(
     'weak',
     'All members of a service are short of CPU.',
-    (shop) => shop.set(shop.of('billing'), 'DEGRADED', 'health score 42: its CPU is 97% busy'),
+    (shop) =>
+      shop.set(shop.of('billing'), 'DEGRADED', { kind: 'score', score: 42, symptom: { kind: 'cpu', reading: 0.97 } }),
     70,
   ),
   inShop('limit', 'A member leaks memory.', (shop) => {

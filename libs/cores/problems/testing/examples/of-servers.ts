@@ -40,7 +40,7 @@ function restartWithoutSetting(): World {
   world.add('billing', 1);
   const start = (incarnation: number, variables: string, call: CallReport, seconds: number): void => {
     const environment: Environment = { node: '24.1.0', libraries: 'ioredis@5.4.0', variables };
-    world.set('billing-1', 'HEALTHY', '', { incarnation, tags: { version: '2.4.0' } });
+    world.set('billing-1', 'HEALTHY', undefined, { incarnation, tags: { version: '2.4.0' } });
     world.report('billing-1', { seq: 1, environment });
     world.run(1);
     const failure = call.failures && { ...call.failures, code: '500', via: call.to };
@@ -95,7 +95,12 @@ export const OF_SERVERS: readonly Example[] = [
       const nodeIds = shop.of('orders', 'billing');
       for (const nodeId of nodeIds) shop.crash(nodeId, REFUSED.error, 'connect (pg/client.js:88)');
       shop.run(6);
-      shop.set(nodeIds, 'JOINING', 'back after DOWN', { incarnation: 9, failedAtUnixMs: shop.nowUnixMs - 6000 });
+      shop.set(
+        nodeIds,
+        'JOINING',
+        { kind: 'returned', after: 'DOWN' },
+        { incarnation: 9, failedAtUnixMs: shop.nowUnixMs - 6000 },
+      );
     },
     30,
   ),

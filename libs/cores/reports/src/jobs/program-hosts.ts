@@ -2,7 +2,7 @@
  * This file remembers how the runs of one program have ended on each host. A good run mends only the failures of its
  * own host, because the same crontab line may fail on one machine alone. A job that moves between hosts has one result.
  */
-import type { RunReport } from '@muster/contracts';
+import type { Exit, RunReport } from '@muster/contracts';
 import { HANDFUL, JOB_KEPT_MS, RUN_CLOCK_SLACK_MS, RUN_FAILURE_KEPT_MS } from '../policy/index.js';
 
 /** These runs of a program have failed in a row. */
@@ -12,7 +12,7 @@ export interface FailedRuns {
   /** This field and the following ones are about the latest of the runs. */
   readonly atUnixMs: number;
   readonly nodeId: string;
-  readonly lastWords: string;
+  readonly lastWords: Exit;
   /** This is the value of its tag `paging`. */
   readonly paging?: string | undefined;
 }
@@ -71,7 +71,7 @@ export class ProgramHosts {
   }
 
   /** Returns false if a later good run has mended the failure already. */
-  takeFailedRun(report: RunReport, atUnixMs: number, lastWords: string): boolean {
+  takeFailedRun(report: RunReport, atUnixMs: number, lastWords: Exit): boolean {
     const { own, related } = this.noteRun(report, atUnixMs);
     if (related.some(({ wellFromUnixMs = -Infinity }) => wellFromUnixMs >= atUnixMs)) return false;
     // Until a host has run twice, each run may have a new one, so the run before counts wherever it was.

@@ -2,7 +2,7 @@
  * This file follows the runs of one program that is meant to end, and decides whether it has failed. `Job` learns its
  * schedule from the same runs. Its times are wall times of this coordinator.
  */
-import type { JobReport, JobStatus, RunReport } from '@muster/contracts';
+import type { Exit, JobReport, JobStatus, RunReport } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
 import { type PodProcess, readBootUnixMs } from '../processes/pod-lookups.js';
 import {
@@ -14,7 +14,7 @@ import {
   RUN_RETRY,
   RUN_SILENT_MS,
 } from '../policy/index.js';
-import { addPodToLastWords, formatEnding, SILENT_RUN } from '../processes/last-words.js';
+import { addPodToLastWords, readEnding } from '../processes/last-words.js';
 import { Job, type MissedJob, type StoredJob } from './job.js';
 import { type FailedRuns, hasBegunSince, ProgramHosts, type StoredHost } from './program-hosts.js';
 
@@ -151,7 +151,7 @@ export class Program {
     if (state === 'withdrawn') return this.close(incarnation);
     const startUnixMs = this.running.get(incarnation)?.startUnixMs ?? this.begin(report, nowUnixMs);
     const run = { report, startUnixMs, seenAtUnixMs: nowUnixMs, pod: describePod(report, nowMs) };
-    if (ending !== undefined) this.end(run, isGoodRun(report) ? undefined : formatEnding(ending), nowUnixMs);
+    if (ending !== undefined) this.end(run, isGoodRun(report) ? undefined : readEnding(ending), nowUnixMs);
     else if (this.running.has(incarnation) || this.running.size < RUNS_MAX) this.running.set(incarnation, run);
   }
 
@@ -201,7 +201,7 @@ export class Program {
   }
 
   /** `lastWords` is undefined for a good run. */
-  private end(run: Run, lastWords: string | undefined, nowUnixMs: number): void {
+  private end(run: Run, lastWords: Exit | undefined, nowUnixMs: number): void {
     const { state, hosts } = this;
     const { report, startUnixMs, seenAtUnixMs: atUnixMs } = run;
     const isFailed = lastWords !== undefined;
@@ -233,7 +233,7 @@ export class Program {
     this.watched = { fromUnixMs: wasAway ? nowUnixMs : this.watched.fromUnixMs, untilUnixMs: nowUnixMs };
     for (const run of this.running.values()) {
       const silentMs = nowUnixMs - Math.max(run.seenAtUnixMs, this.watched.fromUnixMs);
-      if (silentMs >= RUN_SILENT_MS) this.end(run, SILENT_RUN, nowUnixMs);
+      if (silentMs >= RUN_SILENT_MS) this.end(run, { kind: 'run-silent' }, nowUnixMs);
     }
   }
 }

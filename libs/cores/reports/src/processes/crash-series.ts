@@ -2,7 +2,7 @@
  * This file counts the crashes of each node. Crashes form one series while they follow each other closely. Crashes
  * during startup and crashes of a running process are never counted in the same series.
  */
-import type { Beat, ExitReport } from '@muster/contracts';
+import type { Beat, Exit, ExitReport } from '@muster/contracts';
 import { CRASH_SERIES_GAP_MS } from '../policy/index.js';
 import { readExitTags, type Start } from '../releases/starts.js';
 import type { Crashes } from '../view.js';
@@ -19,7 +19,7 @@ interface Series extends Omit<Crashes, 'firstAgoMs' | 'lastAgoMs'> {
 }
 
 interface CrashDetails {
-  readonly lastWords: string;
+  readonly lastWords: Exit;
   readonly start: Start | undefined;
   /** These are the URLs that the node called when it last ran. They are undefined if no heartbeat has listed calls. */
   readonly targets: readonly string[] | undefined;

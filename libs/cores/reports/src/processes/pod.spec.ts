@@ -64,15 +64,15 @@ const drained = (second: number) => ({
 test.each([
   [
     { reason: 'Evicted', message: 'The node was low on resource: memory. hidden' },
-    'its pod was evicted, because its node was low on memory',
+    { kind: 'pod-evicted', cause: 'node-pressure', resource: 'memory' },
   ],
   [
     { reason: 'Evicted', message: 'Usage of EmptyDir volume "hidden" exceeds the limit' },
-    'its pod was evicted for exceeding its limit of local storage',
+    { kind: 'pod-evicted', cause: 'storage-limit' },
   ],
-  [drained(190), 'its pod was evicted through the API, as by a drain'],
+  [drained(190), { kind: 'pod-evicted', cause: 'api' }],
   [drained(220), undefined],
-])('the pod status %j gives the eviction: %s', (status, eviction) => {
+])('the pod status %j gives the eviction %j', (status, eviction) => {
   expect([false, true].map((isReplaced) => read(buildPod(status), { isReplaced })?.eviction)).toEqual([
     eviction,
     undefined,

@@ -2,14 +2,17 @@
  * This file reads how one process has ended from the JSON of its Kubernetes pod. It finds the container of the process,
  * and then the termination whose times match the life of the process. Nothing but the fields of `PodFacts` is returned.
  */
+import type { Exit } from '@muster/contracts';
+
+type Eviction = Extract<Exit, { kind: 'pod-evicted' }>;
 
 export interface PodFacts {
   readonly node: string | undefined;
   readonly image: string | undefined;
   readonly exitCode: number | undefined;
   readonly isOomKilled: boolean;
-  /** This phrase says why Kubernetes has ended the pod. It is undefined if Kubernetes has not ended the pod. */
-  readonly eviction: string | undefined;
+  /** This says why Kubernetes has ended the pod. It is undefined if Kubernetes has not ended the pod. */
+  readonly eviction: Eviction | undefined;
   /** True if asking Kubernetes again would add no information. */
   readonly isFinal: boolean;
 }
@@ -36,13 +39,13 @@ type ReadTime = (json: unknown, key: string) => number;
 
 /** Kubernetes truncates its times to whole seconds, so a time in a pod may be too early by this much. */
 const RESOLUTION_MS = 1000;
-/** Maps each reason of the pod condition `DisruptionTarget` to the phrase that is shown to people. */
-const DISRUPTIONS = new Map<unknown, string>([
-  ['PreemptionByScheduler', 'its pod was preempted by one of higher priority'],
-  ['DeletionByTaintManager', 'its pod was evicted for a taint of its node'],
-  ['EvictionByEvictionAPI', 'its pod was evicted through the API, as by a drain'],
-  ['DeletionByPodGC', 'its node no longer exists'],
-  ['TerminationByKubelet', 'the kubelet ended its pod'],
+/** Maps each reason of the pod condition `DisruptionTarget` to the cause of an eviction. */
+const DISRUPTIONS = new Map<unknown, Eviction['cause']>([
+  ['PreemptionByScheduler', 'preemption'],
+  ['DeletionByTaintManager', 'taint'],
+  ['EvictionByEvictionAPI', 'api'],
+  ['DeletionByPodGC', 'node-gone'],
+  ['TerminationByKubelet', 'kubelet'],
 ]);
 
 const read = (json: unknown, ...path: string[]): unknown =>
@@ -128,21 +131,22 @@ function findContainerStatus(podStatus: unknown, container: unknown): unknown {
 /**
  * Describes an eviction by the kubelet. The matched messages come from `pkg/kubelet/eviction/helpers.go` in Kubernetes.
  */
-function describeEviction(status: unknown): string | undefined {
+function describeEviction(status: unknown): Eviction | undefined {
   if (read(status, 'reason') !== 'Evicted') return undefined;
   const message = readText(status, 'message');
   const resource = /^The node was low on resource: ([a-z-]{1,32})\./.exec(message)?.[1];
-  if (resource !== undefined) return `its pod was evicted, because its node was low on ${resource}`;
+  if (resource !== undefined) return { kind: 'pod-evicted', cause: 'node-pressure', resource };
   const isForStorage = /ephemeral (?:local )?storage|EmptyDir/.test(message);
-  return isForStorage ? 'its pod was evicted for exceeding its limit of local storage' : 'its pod was evicted';
+  return { kind: 'pod-evicted', cause: isForStorage ? 'storage-limit' : 'unknown' };
 }
 
-function describeDisruption(status: unknown, ended: EndedProcess, readTime: ReadTime): string | undefined {
+function describeDisruption(status: unknown, ended: EndedProcess, readTime: ReadTime): Eviction | undefined {
   const disruption = readList(status, 'conditions').find(
     (condition) =>
       read(condition, 'type') === 'DisruptionTarget' &&
       read(condition, 'status') === 'True' &&
       readTime(condition, 'lastTransitionTime') <= ended.endedByUnixMs,
   );
-  return DISRUPTIONS.get(read(disruption, 'reason'));
+  const cause = DISRUPTIONS.get(read(disruption, 'reason'));
+  return cause && { kind: 'pod-evicted', cause };
 }

@@ -1,5 +1,5 @@
 /** This file keeps the latest heartbeats of one process, and turns them into the `Report` that rules read. */
-import type { Beat, CallReport, NearLimit, Peers, Results, RouteReport } from '@muster/contracts';
+import type { Beat, CallReport, Exit, NearLimit, Peers, Results, RouteReport } from '@muster/contracts';
 import { WINDOW_MS } from '../ledger/window.js';
 import { CallJumps } from './call-jumps.js';
 import type { Deployments } from '../releases/deployments.js';
@@ -20,7 +20,7 @@ import type { Report } from '../view.js';
 export interface Received {
   readonly incarnation: number;
   readonly firstAtMs: number;
-  readonly earlierLastWords: string | undefined;
+  readonly earlierLastWords: Exit | undefined;
   readonly pod: PodProcess | undefined;
   /** This is the pod of the previous process with the same node id, unless that process left gracefully. */
   readonly earlierPod: PodProcess | undefined;
@@ -58,7 +58,7 @@ export interface Received {
   blockedAt: string | undefined;
   stallGrowth: Beat['stallGrowth'];
   memory: number;
-  lastWords: string | undefined;
+  lastWords: Exit | undefined;
 }
 
 const SAMPLES = { everyMs: 1900, keptMs: 9000 };

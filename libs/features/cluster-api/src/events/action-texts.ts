@@ -3,13 +3,14 @@ import {
   describeIssues,
   type EraseTextsRequest,
   eraseTextsRequestSchema,
-  type ResolveRequest,
-  resolveRequestSchema,
   type MuteRequest,
   muteRequestSchema,
   type OperatorAction,
   operatorRequestSchema,
   problemKeyFault,
+  type Reason,
+  type ResolveRequest,
+  resolveRequestSchema,
   type SilenceRequest,
   silenceRequestSchema,
   type TestNotificationRequest,
@@ -19,16 +20,10 @@ import {
 } from '@muster/contracts';
 import { describeRejection, type Rejection, type SingleOutcome } from '@muster/membership';
 import { AppError } from '@muster/service-host';
+import { PAST_TENSE } from '@muster/wording';
 import { z } from 'zod';
 
-export const PAST_TENSE: Readonly<Record<OperatorAction, string>> = {
-  cordon: 'cordoned',
-  uncordon: 'uncordoned',
-  drain: 'drained',
-  evict: 'evicted',
-  forget: 'forgotten',
-  adopt: 'adopted',
-};
+export { PAST_TENSE };
 
 export const unknownMember = (nodeId: string): AppError =>
   new AppError(
@@ -64,14 +59,10 @@ export const authorName = (claimed: string, { person, token }: ActionAuthor): st
   person?.slice(0, 128) ?? (token === undefined ? claimed : holderOf(token.name, claimed));
 
 /**
- * The reason to store with the change. Throws an `AppError` for an invalid body. A JSON body is always required,
- * because any web page can make a browser send a request without one.
+ * Who asks for an action, and why. Throws an `AppError` for an invalid body. A JSON body is always required, because
+ * any web page can make a browser send a request without one.
  */
-export function actionReason(
-  action: OperatorAction | 'mute' | 'erase' | 'resolve',
-  body: unknown,
-  author: ActionAuthor = {},
-): string {
+function parseOrder(body: unknown, author: ActionAuthor = {}): { readonly by: string; readonly comment: string } {
   if (typeof body !== 'object' || body === null)
     throw new AppError(
       'ORDER_INVALID',
@@ -85,10 +76,14 @@ export function actionReason(
       `${describeIssues(parsed.error)}: the body takes reason (at most 256 characters) and by (at most 128)`,
       { statusCode: 400 },
     );
-  const { reason } = parsed.data;
-  const by = authorName(parsed.data.by, author);
-  const done = { ...PAST_TENSE, mute: 'muted', erase: 'erased', resolve: 'resolved' }[action];
-  return `${done} by ${by === '' ? 'an operator' : by}${reason === '' ? '' : `: ${reason}`}`;
+  return { by: authorName(parsed.data.by, author), comment: parsed.data.reason };
+}
+
+/** The note to store with an action on a problem. Throws an `AppError` for an invalid body. */
+export function actionReason(action: 'mute' | 'erase' | 'resolve', body: unknown, author?: ActionAuthor): string {
+  const { by, comment } = parseOrder(body, author);
+  const done = { mute: 'muted', erase: 'erased', resolve: 'resolved' }[action];
+  return `${done} by ${by === '' ? 'an operator' : by}${comment === '' ? '' : `: ${comment}`}`;
 }
 
 const invalid = (message: string): AppError => new AppError('ORDER_INVALID', message, { statusCode: 400 });
@@ -113,7 +108,7 @@ export function requestSchemaOf(
 export interface MemberOrder extends Pick<z.infer<typeof uncordonRequestSchema>, 'keep' | 'undoes'> {
   readonly action: OperatorAction;
   readonly nodeId: string;
-  readonly reason: string;
+  readonly reason: Reason;
 }
 
 /** Throws an `AppError` for an invalid body. */
@@ -124,9 +119,10 @@ export function parseMemberOrder(
   author?: ActionAuthor,
 ): MemberOrder {
   const parsed: z.infer<typeof uncordonRequestSchema> | undefined = requestSchemaOf(action).safeParse(body).data;
-  if (parsed === undefined) return { action, nodeId, reason: actionReason(action, body, author) };
+  if (parsed === undefined)
+    return { action, nodeId, reason: { kind: 'operator', action, ...parseOrder(body, author) } };
   const { keep, undoes, ...given } = parsed;
-  return { action, nodeId, keep, undoes, reason: actionReason(action, given, author) };
+  return { action, nodeId, keep, undoes, reason: { kind: 'operator', action, ...parseOrder(given, author) } };
 }
 
 /** Throws an `AppError` for an invalid body. */

@@ -35,7 +35,7 @@ export function clusterEvent({ name, founding }: EventOrigin, change: Change): C
       };
     }
     case 'updated': {
-      const { member, reason } = change;
+      const { member, reason, reasonFacts, isRemoved } = change;
       return {
         ...head,
         type: MEMBER_UPDATED,
@@ -47,6 +47,8 @@ export function clusterEvent({ name, founding }: EventOrigin, change: Change): C
           member,
           silenceMs: null,
           update: reason,
+          updateFacts: reasonFacts,
+          ...(isRemoved && { isRemoved }),
           ...servicesIn(change),
         },
       };
@@ -78,6 +80,7 @@ const subjectOf = ({ zone }: Brake): string => (zone === null ? 'cluster' : `zon
 function brakeData({
   brake,
   reason,
+  reasonFacts,
   index,
   term,
 }: BrakeChange): Extract<ClusterEvent, { type: BrakeEventType }>['data'] {
@@ -86,6 +89,7 @@ function brakeData({
     brake: { ...brake, nodeIds: brake.nodeIds.slice(0, EVENT_NODES_MAX) },
     nodeCount: brake.nodeIds.length,
     reason,
+    reasonFacts,
     index,
     term,
   };

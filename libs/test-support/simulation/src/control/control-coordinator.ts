@@ -245,6 +245,9 @@ export class ControlCoordinator implements LaneServer {
           get rules() {
             return agreed().rules;
           },
+          get wording() {
+            return agreed().wording;
+          },
           get stateVersion() {
             return agreed().stateVersion;
           },
@@ -280,7 +283,7 @@ export class ControlCoordinator implements LaneServer {
         kind: 'rules',
         term: leaderState.term,
         atUnixMs: this.now().unixMs,
-        reason: 'settings of the leader',
+        reason: { kind: 'text', text: 'settings of the leader' },
         rules: this.host.rules,
       });
     }

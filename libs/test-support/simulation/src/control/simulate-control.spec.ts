@@ -87,7 +87,7 @@ test('that a member is DOWN with which nothing is wrong is noticed', async () =>
     kind: 'evict',
     term: log.leaderState().term,
     atUnixMs: 1_700_000_060_000,
-    reason: 'for a test',
+    reason: { kind: 'text', text: 'for a test' },
     nodeId: agent?.nodeId ?? '',
   });
   await world.clock.settleUntil(61_000);

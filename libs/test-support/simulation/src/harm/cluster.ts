@@ -1,6 +1,7 @@
 /** Holds the members of a system and their leader, which runs the real `step`. */
 import { type Beat, type CallReport, DESTINATION } from '@muster/contracts';
 import { MemoryLeader } from '@muster/problems';
+import { reasonFields } from '@muster/wording';
 import { drawBackground } from '../member/background.js';
 import { type Clients, createGroup, createVisitors, findView } from '../member/clients.js';
 import { Marks } from '../member/marks.js';
@@ -68,7 +69,12 @@ export class Cluster {
     const members = [...this.members, ...this.bystanders].find(([first]) => first?.record.service === service)!;
     for (const member of members) {
       this.hear(member.beat({ from: now - 1, until: now }, 'left'), now);
-      member.record = { ...member.record, status: 'LEFT', reason: 'left', changedAtUnixMs: unixMsOf(now) };
+      member.record = {
+        ...member.record,
+        status: 'LEFT',
+        ...reasonFields({ kind: 'left' }),
+        changedAtUnixMs: unixMsOf(now),
+      };
       this.departed.push(member);
     }
     const hop = this.system.hops.find((candidate) => candidate.service === service) ?? describeBystander(service);

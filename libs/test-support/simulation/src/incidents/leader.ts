@@ -1,5 +1,6 @@
 /** The leader's part, from the real cores: marks, reports, problems and notifications. Only the verdict on a crash is given. */
 import { MemoryLeader, type ProblemNotification } from '@muster/problems';
+import { reasonFields } from '@muster/wording';
 import { Marks } from '../member/marks.js';
 import type { Member } from '../member/member.js';
 import { unixMsOf } from '../week/calendar.js';
@@ -66,7 +67,7 @@ export class Leader {
       process.record = {
         ...record,
         status: isDead ? 'DOWN' : 'HEALTHY',
-        reason: isDead ? 'process is gone: connection refused' : '',
+        ...(isDead ? reasonFields({ kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 }) : { reason: '' }),
         failing: undefined,
         changedAtUnixMs: this.nowUnixMs,
       };

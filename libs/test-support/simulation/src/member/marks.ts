@@ -1,6 +1,7 @@
 /** Marks members as failing by their heartbeats, with the real core. */
 import type { Beat } from '@muster/contracts';
-import { faultOf, isSameFault, ResultHistory } from '@muster/evidence';
+import { faultIn, faultOf, isSameFault, ResultHistory } from '@muster/evidence';
+import { faultFields } from '@muster/wording';
 import type { Member } from './member.js';
 
 type Marked = Pick<Member, 'record'>;
@@ -32,16 +33,19 @@ export class Marks {
     const before = process.record.failing ?? null;
     const fault = faultOf({
       checks: [],
-      unreached: '',
+      unreached: null,
       episode: history.episode,
       own: null,
       peers,
       reports: [],
       gateways: 1,
-      before,
+      before: before && faultIn(before),
     });
     if (isSameFault(fault, before)) return;
-    const failing = fault === null ? undefined : { ...fault, sinceUnixMs: before?.sinceUnixMs ?? nowUnixMs };
+    const failing =
+      fault === null
+        ? undefined
+        : { ...fault, ...faultFields(fault.detailFacts), sinceUnixMs: before?.sinceUnixMs ?? nowUnixMs };
     process.record = {
       ...process.record,
       failing,

@@ -2,8 +2,9 @@
  * The system under the faults: the members of `shop`, one member of `billing`, and the database that both call.
  * Billing also has the consumer group and the job. The verdicts on crashes, groups and jobs are given.
  */
-import { type Beat, type ConsumerGroup, PEERS_EVERY_MS } from '@muster/contracts';
+import { type Beat, type ConsumerGroup, PEERS_EVERY_MS, type Reason } from '@muster/contracts';
 import type { Input, Tick } from '@muster/problems';
+import { reasonFields } from '@muster/wording';
 import { drawServiceView, findView, type ServiceView } from '../member/clients.js';
 import { Marks } from '../member/marks.js';
 import { Member } from '../member/member.js';
@@ -100,7 +101,8 @@ export class Shop {
     this.addPeers(member, beat);
     this.take({ kind: 'beat', nowMs: 1000 * this.now, beat });
     if (member.record.status !== 'JOINING') this.marks.take(member, peers, beat, nowUnixMs);
-    else if (this.now - member.startedAt >= SECONDS.joining) this.setStatus(member, 'HEALTHY', '');
+    else if (this.now - member.startedAt >= SECONDS.joining)
+      this.setStatus(member, 'HEALTHY', { kind: 'text', text: '' });
   }
 
   private addPeers(member: Member, { results }: Beat): void {
@@ -122,10 +124,11 @@ export class Shop {
     const downCount = crash?.kind === 'crash' ? crash.count : 0;
     for (const [at, slot] of this.slots.entries()) {
       const { member } = slot;
-      if (at < downCount && !member.isGone) this.setStatus(member, 'DOWN', 'process is gone: connection refused');
+      if (at < downCount && !member.isGone)
+        this.setStatus(member, 'DOWN', { kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 });
       if (at < downCount || !member.isGone) continue;
       slot.member = this.start('shop', member.version, member.record.nodeId);
-      this.setStatus(slot.member, 'JOINING', 'back after DOWN');
+      this.setStatus(slot.member, 'JOINING', { kind: 'returned', after: 'DOWN' });
       slot.member.record = { ...slot.member.record, failedAtUnixMs: member.record.changedAtUnixMs };
     }
   }
@@ -140,7 +143,7 @@ export class Shop {
     const old = slots[at]?.member;
     if (old === undefined) return;
     this.take({ kind: 'beat', nowMs: 1000 * now, beat: old.beat({ from: now - 1, until: now }, 'left') });
-    this.setStatus(old, 'LEFT', 'left');
+    this.setStatus(old, 'LEFT', { kind: 'left' });
     slots[at] = this.startSlot(release, shouldBeBad(at));
     this.replacedAt = now;
   }
@@ -157,8 +160,14 @@ export class Shop {
     return member;
   }
 
-  private setStatus(member: Member, status: Member['record']['status'], reason: string): void {
-    member.record = { ...member.record, status, reason, failing: undefined, changedAtUnixMs: unixMsOf(this.now) };
+  private setStatus(member: Member, status: Member['record']['status'], reason: Reason): void {
+    member.record = {
+      ...member.record,
+      status,
+      ...reasonFields(reason),
+      failing: undefined,
+      changedAtUnixMs: unixMsOf(this.now),
+    };
     member.isServing = !member.isGone;
   }
 }

@@ -109,7 +109,12 @@ export class Coordinator implements MusterControls, View {
   }
 
   private propose({ plan: { nodeId }, incarnation }: Process, proposal: Proposal): void {
-    const about = { nodeId, incarnation, seq: this.membership.index + 1, reason: proposal.kind };
+    const about = {
+      nodeId,
+      incarnation,
+      seq: this.membership.index + 1,
+      reason: { kind: 'text', text: proposal.kind },
+    };
     const command = { ...this.head, ...about, ...proposal } as SingleCommand;
     const proof = this.proofs.beforeJoin(command, () => {});
     this.apply(proof.stamped(command));

@@ -1,6 +1,7 @@
 /** The members of the week and their leader, from the real cores. The verdicts on leaves and crashes are given. */
-import type { Beat } from '@muster/contracts';
+import type { Beat, Reason } from '@muster/contracts';
 import { MemoryLeader, StepState } from '@muster/problems';
+import { reasonFields } from '@muster/wording';
 import { drawServiceView, findView } from '../member/clients.js';
 import { Marks } from '../member/marks.js';
 import { Member } from '../member/member.js';
@@ -65,7 +66,7 @@ export class Fleet {
 
   stop(member: Member): void {
     if (!member.hasIgnoredStop) this.hear(member.beat({ from: this.now - 1, until: this.now }, 'left'));
-    this.end(member, 'LEFT', 'left');
+    this.end(member, 'LEFT', { kind: 'left' });
   }
 
   crash(member: Member): void {
@@ -73,7 +74,7 @@ export class Fleet {
     const { error, at: frames } = bug('config');
     const exit = { nodeId, service, incarnation, error, frames, cause: 'exception', class: 'bug', isAtStart: false };
     this.leader.take({ kind: 'exit', nowMs: 1000 * this.now, exit });
-    this.end(member, 'DOWN', 'process is gone: connection refused');
+    this.end(member, 'DOWN', { kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 0 });
   }
 
   /** Planned work, from now on. */
@@ -101,8 +102,14 @@ export class Fleet {
     return beat;
   }
 
-  private end(member: Member, status: 'LEFT' | 'DOWN', reason: string): void {
+  private end(member: Member, status: 'LEFT' | 'DOWN', reason: Reason): void {
     member.isServing = false;
-    member.record = { ...member.record, status, reason, failing: undefined, changedAtUnixMs: unixMsOf(this.now) };
+    member.record = {
+      ...member.record,
+      status,
+      ...reasonFields(reason),
+      failing: undefined,
+      changedAtUnixMs: unixMsOf(this.now),
+    };
   }
 }

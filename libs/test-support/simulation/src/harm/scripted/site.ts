@@ -1,5 +1,6 @@
 /** Holds a few services that a stage starts and stops itself, and their leader. */
 import { MemoryLeader } from '@muster/problems';
+import { reasonFields } from '@muster/wording';
 import { createVisitors } from '../../member/clients.js';
 import { Member } from '../../member/member.js';
 import type { Work } from '../../member/work.js';
@@ -40,7 +41,12 @@ export class Site implements Omit<Stage, 'serve'> {
         nowMs: this.toMs(now),
         beat: member.beat({ from: now - 1, until: now }, 'left'),
       });
-      member.record = { ...member.record, status: 'LEFT', reason: 'left', changedAtUnixMs: unixMsOf(now) };
+      member.record = {
+        ...member.record,
+        status: 'LEFT',
+        ...reasonFields({ kind: 'left' }),
+        changedAtUnixMs: unixMsOf(now),
+      };
     }
     const members = Array.from({ length: memberCount }, (_, at) => {
       const nodeId = `${service}-${this.all.length + at + 1}`;
