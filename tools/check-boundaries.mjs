@@ -1,6 +1,7 @@
 /**
- * Checks imports between projects and folders, single homes, the readability of functions, and the stages of the
- * diagnosis. Also fails if the graph lacks a declared dependency, which means that the analysis is broken.
+ * Checks imports between projects and folders, single homes, the readability of functions, parsers of sentences, and
+ * the stages of the diagnosis.
+ * Also fails if the graph lacks a declared dependency, which means that the analysis is broken.
  * Run by `npm run boundaries` and by `npm run test:all`.
  */
 import { spawnSync } from 'node:child_process';
@@ -15,6 +16,7 @@ import { FolderImports } from './boundaries/folders.mjs';
 import { straysIn, straysInTest } from './boundaries/homes.mjs';
 import { importsOf } from './boundaries/imports.mjs';
 import { findUnreadable } from './boundaries/readability.mjs';
+import { sentenceReadsIn } from './boundaries/sentences.mjs';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 /** Public modules beside an index, for code that most users of the package must not load. */
@@ -146,7 +148,9 @@ for (const project of projects) {
     const where = path.slice(root.length + 1);
     checkImports(project, where, source, byName);
     for (const { line, text } of findUnreadable(where, source, isTestCode(where))) problem(`${where}:${line}: ${text}`);
-    if (project.layer !== 'cores' || isTestCode(where)) continue;
+    if (isTestCode(where)) continue;
+    for (const { line, text } of sentenceReadsIn(where, source)) problem(`${where}:${line}: ${text}`);
+    if (project.layer !== 'cores') continue;
     for (const { line, text } of diagnosisFaultsIn(where, source, reportTexts)) problem(`${where}:${line}: ${text}`);
   }
 }

@@ -15,6 +15,10 @@ const { findUnreadable } = await tool<{
   findUnreadable: (where: string, source: object, isTest: boolean) => { line: number; text: string }[];
 }>('readability');
 
+const { sentenceReadsIn } = await tool<{
+  sentenceReadsIn: (where: string, source: object) => { line: number; text: string }[];
+}>('sentences');
+
 const parsed = (code: string): object => ts.createSourceFile('file.ts', code, ts.ScriptTarget.Latest, true);
 const REPORT_TEXTS = textExportsOf(
   parsed("export { formatLastWords } from './processes/last-words.js'; export { sumOf } from './failing.js';"),
@@ -37,6 +41,8 @@ test.each([
   ['links/a.ts', 'member?.reason.includes(name);', "read 'reason'"],
   ['incidents/a.ts', "one['title'] === other;", "read 'title'"],
   ['severity/a.ts', 'const of = ({ error: text }) => text;', "read 'error'"],
+  ['input/prose.ts', 'parseMention(member.reason);', 'read its facts'],
+  ['input/prose.ts', 'parseMention(failing?.detail);', 'read its facts'],
   ['text/a.ts', "const severity = 'critical';", 'chooses a severity'],
   ['state/a.ts', 'severity === `warning`;', 'chooses a severity'],
   ['severity/harm.ts', "const severity = 'warning';", 'chooses a severity'],
@@ -50,12 +56,33 @@ test.each([
   ['links/a.ts', "import { isServing, type State } from '@muster/explain';"],
   ['links/a.ts', 'const id = `service/${name} ${route}`;'],
   ['links/a.ts', 'one.error !== undefined && !one.lastWords && lossOf(one);'],
-  ['input/prose.ts', "member.reason.startsWith('beats again');"],
+  ['input/prose.ts', "exit.error.includes('ECONNREFUSED') || facts.detail;"],
   ['text/a.ts', 'const text = `${member.reason} is why`;'],
   ['notify/a.ts', "severity === 'critical' ? 'It is bad' : '';"],
   ['severity/severity.ts', "const severity = 'critical';"],
 ])('%s may hold: %s', (file, code) => {
   expect(faultsIn(file, code)).toEqual([]);
+});
+
+describe('a sentence of ours', () => {
+  const findIn = (where: string, code: string): string[] =>
+    sentenceReadsIn(where, parsed(code)).map(({ text }) => text);
+
+  test.each([
+    ['libs/cores/problems/src/input/prose.ts', "reason.startsWith('beats again');"],
+    ['libs/cores/explain/src/a.ts', "plain(member.failing?.detail).split(': ');"],
+    ['apps/dashboard/src/a.ts', '/ is blocked on /.test(problem.title);'],
+    ['apps/cli/src/a.ts', "event.data.update === 'DOWN for long';"],
+  ])('must not be parsed in %s: %s', (where, code) => {
+    expect(findIn(where, code)).toEqual([expect.stringContaining('give the fact a field')]);
+  });
+
+  test.each([
+    ['libs/cores/upgrade/src/a.ts', "reason.startsWith('beats again');"],
+    ['apps/cli/src/a.ts', "reason === '' || reasonFacts.kind === 'left' || /ECONN/.test(exit.error);"],
+  ])('is not parsed, or is a released one, in %s: %s', (where, code) => {
+    expect(findIn(where, code)).toEqual([]);
+  });
 });
 
 describe('in a new folder', () => {

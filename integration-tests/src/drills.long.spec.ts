@@ -55,9 +55,7 @@ async function answering(): Promise<ReadonlySet<string>> {
  * stood still: on a busy machine that happens, and is no mistake.
  */
 const wrong = () =>
-  cluster.verdicts
-    .wrong()
-    .filter(({ status, reason }) => status !== 'SUSPECT' || !reason.startsWith('its main loop has not moved'));
+  cluster.verdicts.wrong().filter(({ status, reasonFacts }) => status !== 'SUSPECT' || reasonFacts?.kind !== 'blocked');
 
 const downs = (nodeId: string, sinceMs: number) =>
   cluster.verdicts.turnsOf(nodeId, sinceMs).filter(({ status }) => status === 'DOWN');

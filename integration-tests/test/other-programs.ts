@@ -35,7 +35,7 @@ describe('muster run', () => {
 
       process.kill(pid, 'SIGKILL');
       expect(await exitCodeOf(run)).toBe(137);
-      expect((await programs.untilMember('wrapped', 'DOWN')).reason).toMatch(/process is gone/);
+      expect((await programs.untilMember('wrapped', 'DOWN')).reasonFacts?.kind).toBe('crashed');
       expect((await programs.call('wrapped/')).status).toBe(503);
     },
     TEST_MS,

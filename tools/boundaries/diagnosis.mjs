@@ -7,7 +7,7 @@ const ROOT = 'libs/cores/problems/src/';
 const STAGES = ['input', 'topology', 'symptoms', 'links', 'incidents', 'severity', 'verdict', 'text'];
 /** These folders run the stages and keep their results. */
 const DRIVERS = ['state', 'step'];
-/** Turns the prose of released agents and of the agreed state into fields. */
+/** Reads the texts of foreign errors, and none of our own sentences. */
 const PROSE_READER = 'input/prose.ts';
 /** Redacts and erases finished texts. */
 const REWRITER = 'state/quoted-texts.ts';
@@ -18,7 +18,8 @@ const LATE_DECIDERS = ['state', 'notify', 'silences'];
 const TIMELINE_WORDS = 'text/timeline.js';
 const SEVERITY_HOME = 'severity/severity.ts';
 
-const PROSE_FIELDS = ['reason', 'detail', 'title', 'advice', 'effect', 'evidence', 'impact', 'lastWords', 'error'];
+const OWN_SENTENCES = ['reason', 'title', 'advice', 'effect', 'evidence', 'impact'];
+const PROSE_FIELDS = [...OWN_SENTENCES, 'detail', 'error'];
 const SEVERITIES = ['critical', 'warning'];
 /** A word beside a space. Keys and ids have none. */
 const PROSE = /[a-z][.,:;]? | [a-z]/i;
@@ -26,11 +27,9 @@ const PROSE = /[a-z][.,:;]? | [a-z]/i;
 const folderOf = (file) => file.split('/')[0];
 const placeOf = (file) => (STAGES.includes(folderOf(file)) ? STAGES.indexOf(folderOf(file)) : STAGES.length);
 
-/** The names that the index of `@muster/reports` exports for the stored last words of processes. */
+/** The names that the index of `@muster/reports` exports from its file on the last words of processes. */
 export const textExportsOf = (index) =>
-  importsOf(index).flatMap(({ specifier, names }) =>
-    /\/(?:last-words|handled|work-name)\.js$/.test(specifier) ? names : [],
-  );
+  importsOf(index).flatMap(({ specifier, names }) => (/\/last-words\.js$/.test(specifier) ? names : []));
 
 /** What a file of the product breaks, each with its line. `reportTexts`: the text functions of `@muster/reports`. */
 export function diagnosisFaultsIn(where, source, reportTexts) {
@@ -50,6 +49,7 @@ export function diagnosisFaultsIn(where, source, reportTexts) {
     ...laterImports(file, source),
     ...(hasWords ? [] : [...textImports(source, reportTexts), ...sentences(nodes)]),
     ...(hasWords || !isStage ? [] : proseReads(nodes)),
+    ...(file === PROSE_READER ? sentenceReads(nodes) : []),
     ...(file === SEVERITY_HOME ? [] : severities(nodes)),
   ].map(withLine);
 }
@@ -79,13 +79,13 @@ const importsFromText = (file, source) =>
     .filter(({ target }) => folderOf(target) === 'text' && target !== TIMELINE_WORDS)
     .map(({ node, specifier }) => [node, `must not import '${specifier}': decisions read the verdict, and no text`]);
 
-/** Of `@muster/explain`, only the predicates count as free of text. */
+/** Of `@muster/explain`, only the predicates and the readers of facts count as free of text. */
 const textImports = (source, reportTexts) =>
   importsOf(source).flatMap(({ node, specifier, names }) =>
     names
       .filter((name) =>
         specifier === '@muster/explain'
-          ? !/^is[A-Z]/.test(name)
+          ? !/^(?:is[A-Z]|(?:cause|exit|reason)Of$)/.test(name)
           : specifier === '@muster/report-texts' ||
             (specifier === '@muster/reports' && (name === '*' || reportTexts.includes(name))),
       )
@@ -106,6 +106,14 @@ const proseReads = (nodes) =>
   nodes
     .filter((node) => PROSE_FIELDS.includes(fieldReadBy(node)) && !isPresenceTest(node))
     .map((node) => [node, `must not read '${fieldReadBy(node)}': hand the object to ${PROSE_READER}`]);
+
+/** A `detail` is foreign only inside facts. That of a mark is our own sentence. */
+const sentenceReads = (nodes) =>
+  nodes
+    .filter(
+      (node) => OWN_SENTENCES.includes(fieldReadBy(node)) || /^(?:\w+\.)*failing\??\.detail$/.test(node.getText()),
+    )
+    .map((node) => [node, `must not read '${fieldReadBy(node)}': it is our own sentence, so read its facts`]);
 
 function fieldReadBy(node) {
   if (ts.isPropertyAccessExpression(node)) return node.name.text;

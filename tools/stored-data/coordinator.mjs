@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { expectAll, inRelease, kindsIn } from './kinds.mjs';
 import { liveOn } from './later-versions.mjs';
-import { liveThrough, Proposer, RULES } from './membership.mjs';
+import { commandReaderOf, liveThrough, Proposer, RULES } from './membership.mjs';
 
 const CLUSTER_ID = '7b1f9e2c-0d00-8b04-8b67-eab639a5d95e';
 /** Enough changes to fill the history and make the state exceed one entry. */
@@ -35,6 +35,7 @@ async function partsOfRelease(load) {
     ...(await load('apps/coordinator/dist/raft/saved-document.js', 'apps/coordinator/dist/http/saved-document.js')),
     // The first release has no versions.
     versionMax: (await load('libs/raft-group/dist/index.js', 'libs/raft-node/dist/index.js')).STATE_VERSION_MAX ?? 1,
+    readCommand: await commandReaderOf(load),
     Membership: (await load('libs/membership/dist/index.js')).Membership,
   };
 }
@@ -148,12 +149,12 @@ const savedLeases = ({ leases }) => (leases === undefined ? {} : { leases: lease
  * A state with a full history is restored: as a command in parts, with a snapshot of the store between the first part
  * and the last.
  */
-function restored({ Membership, encodeState, partEntry, partsOf }, log, proposer) {
+function restored({ Membership, readCommand, encodeState, partEntry, partsOf }, log, proposer) {
   const saved = new Membership(RULES, log.machine.agreed.snapshot());
   for (let number = 1; number <= ACTIONS; number++) {
     const kind = number % 2 === 0 ? 'uncordon' : 'cordon';
     const command = { kind, nodeId: 'a-healthy', ...proposer.commonFields(`order ${number}`) };
-    saved.apply({ index: log.index + number, term: log.term, command });
+    saved.apply({ index: log.index + number, term: log.term, command: readCommand(command) });
   }
   proposer.healthy('a-too-late');
   proposer.act('a-cordoned', 'uncordon');

@@ -18,6 +18,19 @@ export const RULES = {
   outboxMax: 10_000,
 };
 
+/**
+ * The function with which the release reads a command whose reason is a sentence. Releases up to 2.0 have no library
+ * for that, and take such a command as it is.
+ */
+export async function commandReaderOf(load) {
+  try {
+    return (await load('libs/upgrade/dist/index.js')).upgradeCommand;
+  } catch (error) {
+    if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
+    return (command) => command;
+  }
+}
+
 /** Proposes as a leader would: `agree` appends a command to the log and returns its outcome. */
 export class Proposer {
   unixMs = BEGIN_UNIX_MS;

@@ -1,6 +1,6 @@
 /** Sample bus records of every format, topic and kind. */
 import { expectAll } from './kinds.mjs';
-import { liveThrough, Proposer, RULES } from './membership.mjs';
+import { commandReaderOf, liveThrough, Proposer, RULES } from './membership.mjs';
 
 const UNIX_MS = Date.UTC(2026, 10, 21, 14, 10, 25);
 const TEXTS = ['all is well', 'Grüße, 你好 🌍', 'two\nlines and a \u0000 NUL', `it's "quoted" \\ <b>&amp;</b> $1 %s`];
@@ -32,8 +32,11 @@ async function history(load, { MEMBER_STATUSES, BRAKE_STEPS }) {
     'apps/coordinator/dist/publishing/cluster-events.js',
   );
   const membership = new Membership(RULES);
+  const read = await commandReaderOf(load);
   let index = 0;
-  const proposer = new Proposer((command) => membership.apply({ index: (index += 1), term: 2, command }));
+  const proposer = new Proposer((command) =>
+    membership.apply({ index: (index += 1), term: 2, command: read(command) }),
+  );
   proposer.term = 2;
   liveThrough(proposer, 'a');
   const events = membership

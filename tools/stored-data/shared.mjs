@@ -1,7 +1,7 @@
 /** Writes the values that gateways share through a backend: a session, and the members of a cluster without coordinators. */
 import { existsSync } from 'node:fs';
 import { inRelease } from './kinds.mjs';
-import { liveThrough, Proposer, RULES } from './membership.mjs';
+import { commandReaderOf, liveThrough, Proposer, RULES } from './membership.mjs';
 
 const SESSION = {
   user: 'ada',
@@ -17,7 +17,10 @@ export async function writeShared({ release, load }) {
   const { encoded, decoded } = await load('libs/sessions/dist/core/record.js');
   const { newMembership, encodeMembers, decodeMembers } = await load('libs/backend-membership/dist/members-codec.js');
   const membership = newMembership(RULES);
-  const proposer = new Proposer((command) => membership.apply({ index: membership.index + 1, term: 1, command }));
+  const read = await commandReaderOf(load);
+  const proposer = new Proposer((command) =>
+    membership.apply({ index: membership.index + 1, term: 1, command: read(command) }),
+  );
   proposer.term = 1;
   liveThrough(proposer, 'a');
   const [session, members] = [encoded(SESSION), encodeMembers(membership)];

@@ -35,6 +35,7 @@ test('each migration belongs to a format', async () => {
       { name: 'DatabaseId1767200000000' },
       { name: 'BlockSummaries1767300000000' },
       { name: 'MemberStanding1767400000000' },
+      { name: 'ReasonFacts1767500000000' },
     ],
   ]);
   await database.stop();

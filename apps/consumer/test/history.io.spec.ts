@@ -10,6 +10,7 @@ import { MemberHistory1766700000000 } from '../src/database/migrations/176670000
 import { MemberLives1766800000000 } from '../src/database/migrations/1766800000000-member-lives.js';
 import { FailingMembers1766900000000 } from '../src/database/migrations/1766900000000-failing-members.js';
 import { MemberStanding1767400000000 } from '../src/database/migrations/1767400000000-member-standing.js';
+import { ReasonFacts1767500000000 } from '../src/database/migrations/1767500000000-reason-facts.js';
 import { reconcileHistory } from '../src/history/confirm-history.js';
 import { coordinatorStatus } from '../src/history/coordinator-status.js';
 import { expireHistory } from '../src/history/expire-history.js';
@@ -84,6 +85,7 @@ describe.each(DATABASE_KINDS)('history on %s', (kind) => {
         new MemberLives1766800000000(),
         new FailingMembers1766900000000(),
         new MemberStanding1767400000000(),
+        new ReasonFacts1767500000000(),
       ];
       for (const migration of migrations.toReversed()) await migration.down(queryRunner);
       for (const migration of migrations) await migration.up(queryRunner);
@@ -112,6 +114,20 @@ describe.each(DATABASE_KINDS)('history on %s', (kind) => {
   afterAll(async () => {
     await database.stop();
     await target.drop();
+  });
+
+  test('keeps the facts of a change, and ends an outage at an event that says it removed the member', async () => {
+    const { data, ...rest } = event(19, 'billing-2', 'DOWN', 'DOWN');
+    const updateFacts = { kind: 'ended-unwatched' } as const;
+    const removal = { ...rest, data: { ...data, update: 'in any words', updateFacts, isRemoved: true } };
+    const { positions, writer } = replica(database, EVENT_TABLE);
+    await rowsOf(database, 'DELETE FROM bus_position');
+    await positions.assign([{ topic: EVENTS_TOPIC.name, partition: 0 }]);
+    await writer.write(eventBatch([removal]));
+    expect(await api.member('billing-2', days(19.5, 18.5))).toMatchObject({
+      downMs: DAY / 2,
+      changes: [{ reasonFacts: updateFacts }],
+    });
   });
 
   test('answers for any period, also one without changes', async () => {

@@ -93,7 +93,7 @@ test('A8: a process that is gone from a host that is up is DOWN without waiting 
   await until('n1', 'HEALTHY');
   await node.stop();
   const down = await until('n1', 'DOWN');
-  expect(down.membership['n1']?.reason).toContain('process is gone');
+  expect(down.membership['n1']?.reasonFacts?.kind).toBe('crashed');
 });
 
 test('a node that beats by HTTP while the bus is away is a member all the same, and nobody is judged by silence then', async () => {

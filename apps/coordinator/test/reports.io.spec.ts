@@ -37,9 +37,9 @@ test('last words become a part of the verdict and of its event', async () => {
   const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(report) };
   expect((await fetch(`${url}/cluster/exits`, init)).status).toBe(204);
   await node.stop();
-  const words = '; last words: it exited with code 3';
-  expect((await until('node-1', 'DOWN')).membership['node-1']?.reason).toContain(words);
-  expect(JSON.stringify(await json('/cluster/events?format=json&since=0'))).toContain(words);
+  const exit = { kind: 'exit', code: 3 };
+  expect((await until('node-1', 'DOWN')).membership['node-1']?.reasonFacts).toMatchObject({ exit });
+  expect(JSON.stringify(await json('/cluster/events?format=json&since=0'))).toContain(JSON.stringify(exit));
 });
 
 test('an alias is listed with its address, however that is spelled, and a URL is refused', async () => {

@@ -7,12 +7,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ClusterEvent, decodeClusterEvent, EVENTS_TOPIC } from '@muster/contracts';
+import { formatReason } from '@muster/explain';
 import type { LeasesSnapshot } from '@muster/leases';
 import { type Change, Membership, membershipRules } from '@muster/membership';
 import type { Directory } from '@muster/raft-group';
 import { GroupMachine, openEntry, RaftStore } from '@muster/raft-node';
 import { decodeState, RaftLog } from '@muster/replicated-log';
 import { STORED_SETS, eventually, expectedOf, storedFile, unpackStored } from '@muster/testing';
+import { readReason } from '@muster/upgrade';
 import { AgreedState } from '../src/agreement/agreed-state.js';
 import { endAll, start } from '../testing/coordinator-app.js';
 import { quiet } from '../testing/lone-cluster.js';
@@ -64,6 +66,12 @@ describe.each([...STORED_SETS, 4, 5, 6, 7])('the set %s', (set) => {
     });
   }
 
+  /** From state version 7 on, a stored sentence is read back as the present sentence of the same facts. */
+  const worded = (value: object): object =>
+    JSON.parse(JSON.stringify(value), (name, text: unknown) =>
+      set === 7 && name === 'reason' && typeof text === 'string' ? formatReason(readReason(text)) : text,
+    ) as object;
+
   /** What is agreed, as those read it who go on from there. */
   function stateOf(membership: Membership): object {
     const members = [...membership.all()];
@@ -101,8 +109,8 @@ describe.each([...STORED_SETS, 4, 5, 6, 7])('the set %s', (set) => {
     });
     expect(read).toMatchObject(expected.entries);
     expect(machine.directory).toMatchObject(expected.directory);
-    expect(stateOf(agreed.membership)).toMatchObject(expected.state);
-    expect(agreed.membership.changesAfter(0, Number.MAX_SAFE_INTEGER)).toMatchObject(expected.changes);
+    expect(stateOf(agreed.membership)).toMatchObject(worded(expected.state));
+    expect(agreed.membership.changesAfter(0, Number.MAX_SAFE_INTEGER)).toMatchObject(worded(expected.changes));
     const { problems, leases } = agreed.snapshot();
     expect({ problems, leases }).toMatchObject({ problems: expected.problems, leases: expected.leases });
   });

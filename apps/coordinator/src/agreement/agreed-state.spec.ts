@@ -1,4 +1,6 @@
 /** @slow */
+import type { Reason } from '@muster/contracts';
+import { reasonFields } from '@muster/explain';
 import { type Change, type MemberCommand, membershipRules } from '@muster/membership';
 import { encodePieces } from '@muster/replicated-log';
 import { quiet } from '../../testing/lone-cluster.js';
@@ -214,4 +216,32 @@ test('a snapshot that is written out while entries are applied is of the moment 
   it.apply({ kind: 'published', term: 1, upToIndex: 3 });
   expect(Buffer.concat([...pieces]).toString('utf8')).toBe(expected);
   expect(JSON.stringify(it.state.snapshot())).not.toBe(expected);
+});
+
+describe('beside release 2.0', () => {
+  const FIRST: Reason = { kind: 'first-heartbeat' };
+  const joined = () => {
+    const it = replica();
+    it.state.raised(6);
+    it.apply({ ...join('a'), reason: 'first beat' } as unknown as MemberCommand);
+    return it;
+  };
+
+  test('its entries get their facts, while its words are given and its shape is stored', () => {
+    const { state } = joined();
+    expect(state.membership.member('a')?.record).toMatchObject({ reason: 'first beat', reasonFacts: FIRST });
+    expect(JSON.stringify(state.snapshot())).not.toContain('Facts');
+    const other = replica();
+    other.state.restore(JSON.parse(JSON.stringify(state.snapshot())));
+    expect(other.state.membership.snapshot()).toEqual(state.membership.snapshot());
+  });
+
+  test('from state version 7 on, all words are plain and the facts are stored', () => {
+    const { state } = joined();
+    state.raised(7);
+    expect(state.snapshot()).toMatchObject({
+      members: [{ record: reasonFields(FIRST) }],
+      changes: [{ member: reasonFields(FIRST) }],
+    });
+  });
 });

@@ -188,6 +188,8 @@ export const problemSchema = z.object({
    * More may be added. Absent: not known.
    */
   faultKind: z.string().optional(),
+  /** Queries wait for a lock. The fault stays that of any server that does not answer. Absent: false. */
+  isLocked: z.boolean().optional(),
   /** What users suffer, or that nobody is seen to: `40% of the requests of checkout fail.` */
   impact: z.string().optional(),
   /** 10 at most. Absent: none. */

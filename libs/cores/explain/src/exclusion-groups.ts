@@ -30,7 +30,7 @@ export function exclusionGroupsOf(members: readonly Listed[], onlyService?: stri
     const text =
       group.length === 1
         ? `${subject} gets ${lacks}: ${excluded.detail}`
-        : `${subject} get ${lacks}: ${excluded.detail.replace(/^it /, 'each ')}`;
+        : `${subject} get ${lacks}, each because ${excluded.detail}`;
     return { cause: excluded.cause, text: plain(text), remedy: exclusionRemedy(excluded, `muster adopt ${nodeId}`) };
   });
 }

@@ -215,6 +215,7 @@ test.each(['down', 'left'] as const)(
         kind: 'updated',
         ordinal: 0,
         reasonFacts: { kind: 'operator', action: 'forget', by: 'ada', comment: 'new kernel' },
+        isRemoved: true,
         member: { nodeId: 'a' },
       },
       also: [{ kind: 'removed', ordinal: 1, nodeId: 'a' }],

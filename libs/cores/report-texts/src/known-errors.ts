@@ -10,6 +10,7 @@ export interface KnownError {
   readonly state: string;
   /** The scheme of the server's URL, or else the port, decides what kind of server it is. */
   readonly advice: (place: string, scheme: string, ofCallers: RuntimeAdvice) => string;
+  readonly isLock?: true;
 }
 
 const NEEDS_INFO = '(needs the ACL permission +info)';
@@ -31,6 +32,7 @@ const describeReadOnly = (command: string, note = ''): KnownError => ({
 const describeLock = ({ ifWaiting }: DatabaseAdvice): KnownError => ({
   state: 'has queries waiting for a lock',
   advice: () => ifWaiting,
+  isLock: true,
 });
 
 const describeBadCertificate = (state: string, step: (ofCallers: RuntimeAdvice) => string): KnownError => ({

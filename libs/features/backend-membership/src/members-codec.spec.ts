@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { membershipRules } from '@muster/membership';
 import { expectedOf } from '@muster/testing';
+import { toReleasedSnapshot } from '@muster/upgrade';
 import { decodeMembers, encodeMembers } from './members-codec.js';
 
 const RULES = membershipRules({ stabilisationMs: 30_000 });
@@ -24,9 +26,17 @@ test.each(['28d27d14', '41f285a8', 'd11fb2c7', '6da033b6', '6ed1d30e', 'a5598281
   'members that commit %s kept are what they were',
   (commit) => {
     const { stored, read } = expectedOf<{ stored: string; read: object }>(commit, 'sharedMembers');
-    expect(decodeMembers(stored, RULES).snapshot()).toMatchObject(read);
+    const membership = decodeMembers(stored, RULES);
+    expect(toReleasedSnapshot(membership.snapshot())).toMatchObject(read);
+    expect([...membership.all()].filter(({ record }) => record.reasonFacts === undefined)).toEqual([]);
   },
 );
+
+test('the backend holds the sentences of release 2.0 and no facts, because its gateways may share it', () => {
+  const written = encodeMembers(decodeMembers(first, RULES));
+  const json = gunzipSync(Buffer.from(written.split(' ')[1] ?? '', 'base64')).toString();
+  expect(json).not.toMatch(/Facts|heartbeats in a row/);
+});
 
 test('what is written is read again, and goes on from there', () => {
   const before = decodeMembers(first, RULES);

@@ -1,10 +1,11 @@
 /** Records changes in a gateway's live view. That view decides routing, so detection times are measured there. */
-import { isLive, type MemberStatusView, type WatchMessage, watchMessageSchema } from '@muster/contracts';
+import { isLive, type MemberStatusView, type Reason, type WatchMessage, watchMessageSchema } from '@muster/contracts';
 
 export interface Turn {
   readonly nodeId: string;
   readonly status: MemberStatusView['status'];
   readonly reason: string;
+  readonly reasonFacts?: Reason | undefined;
   /** True when it gets new requests. */
   readonly isServing: boolean;
   /** When it arrived here, by `performance.now()`. */
@@ -129,9 +130,9 @@ export class Verdicts {
   }
 
   private changed(member: MemberStatusView, atMs: number): void {
-    const { nodeId, status, reason } = member;
+    const { nodeId, status, reason, reasonFacts } = member;
     this.members.set(nodeId, member);
-    this.turns.push({ nodeId, status, reason, isServing: isServing(member), atMs });
+    this.turns.push({ nodeId, status, reason, reasonFacts, isServing: isServing(member), atMs });
   }
 
   private take(message: WatchMessage, atMs: number): void {

@@ -259,7 +259,7 @@ test('excluded members get one message, with the step that adopts them', async (
   ]);
   expect(code).toBe(EXIT.unhealthy);
   expect(out).toMatch(
-    /✗ environments +consumer-1 and peer get no requests or leases: each names [^]*muster adopt consumer-1/,
+    /✗ environments +consumer-1 and peer get no requests or leases, each because it names [^]*muster adopt consumer-1/,
   );
   expect(out.match(/environments/g)).toHaveLength(1);
 });

@@ -26,10 +26,8 @@ export function helpSectionOf({
   cause,
   fault,
   faultKind,
-  title,
-}: Pick<Problem, 'key' | 'kind' | 'cause' | 'fault' | 'faultKind' | 'title'>): string {
-  // A lock has the fault of any server that does not answer, so that finding it sends no second message.
-  const isLocked = / is blocked on | hangs on |for a lock/.test(title);
+  isLocked,
+}: Pick<Problem, 'key' | 'kind' | 'cause' | 'fault' | 'faultKind' | 'isLocked'>): string {
   const ofCaller = faultKind === 'time-limit' || faultKind === 'call-surge' ? faultKind : undefined;
   const facts = [key.split('/')[0], kind, cause?.kind, isLocked ? 'locked' : (ofCaller ?? fault)].join(' ');
   return SECTIONS.find(([pattern]) => pattern.test(facts))?.[1] ?? 'messages';

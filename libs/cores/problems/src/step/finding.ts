@@ -12,7 +12,7 @@ import type { Finding, IncidentVerdict } from '../verdict/verdict.js';
 
 export function buildFinding(verdict: IncidentVerdict, words: IncidentWords): Finding {
   const { key, kind, severity, suspect, fault, otherFaults, culprit, isReleaseWorse } = verdict;
-  const { title, reason, advice, impact, timeline } = words;
+  const { title, reason, advice, impact, timeline, isLocked } = words;
   const releasedFault = toReleasedFault(fault);
   const symptoms = verdict.symptoms.map(({ id, subject, ...otherIds }): ProblemSymptom => ({
     id,
@@ -41,6 +41,7 @@ export function buildFinding(verdict: IncidentVerdict, words: IncidentWords): Fi
     ...(timeline.length > 0 && { timeline: [...timeline] }),
     ...(releasedFault !== undefined && { fault: releasedFault }),
     ...(fault !== undefined && { faultKind: fault }),
+    ...(isLocked && { isLocked }),
     ...(otherFaults.length > 0 && { otherFaults }),
     ...(crashedKeys.length > 0 && { crashedKeys }),
     ...(isReleaseWorse && { isReleaseWorse }),

@@ -73,6 +73,7 @@ export function wordIncident(
     advice: finishAdvice(described),
     impact: truncate(formatIncidentImpact(incident), TITLE_LENGTH_MAX),
     timeline: [...listRecentDeployments(context), ...described.flatMap(({ timeline }) => timeline ?? [])],
+    isLocked: described.some(({ isLocked }) => isLocked),
     formatSymptom: (subject) => truncate(formatSubject(subject), TITLE_LENGTH_MAX),
     wordAffected: (party) => wordAffected(party, context),
   };

@@ -84,6 +84,7 @@ export const wordDependency: Wording<'dependency'> = (cause, context) => {
       cause.isUnknown === true && formatDoubt(target, context.facts),
     ),
     advice: joinSentences(overload.advice, adviseOnDependency(cause, detail, context.facts)),
+    isLocked: detail.isLocked ?? findKnownError(findCommonestFailure(failing))?.isLock ?? false,
   };
 };
 

@@ -33,6 +33,7 @@ export interface Detail {
   readonly title?: string;
   readonly reason: string;
   readonly advice?: string | undefined;
+  readonly isLocked?: true;
 }
 
 export const NO_DETAIL: Detail = { reason: '' };
@@ -84,6 +85,7 @@ export function wordStall(target: Target): Detail {
         formatBlocker(target, stall),
       ),
       advice: findDatabaseAdvice(target)?.ifWaiting,
+      isLocked: true,
     };
   const mayBeLocked = stall.isServerAlive && operations.some(({ of, waiting }) => waiting > 0 && extractTable(of));
   // A transaction is suspected only if all trouble is on one table, because an open transaction alone proves nothing:

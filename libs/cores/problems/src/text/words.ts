@@ -20,6 +20,8 @@ export interface Words {
   /** Says what to do, beginning with the first step. Its commands come from `commands.ts` of the reports. */
   readonly advice: string;
   readonly timeline?: readonly TimelineEntry[];
+  /** True if the words say that queries wait for a lock. */
+  readonly isLocked?: boolean;
 }
 
 /** Says why a service is slow or blocked. */
