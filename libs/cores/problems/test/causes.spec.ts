@@ -4,6 +4,7 @@
  * @slow
  */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
+import { faultFields } from '@muster/explain';
 import { crashed } from '../testing/reasons.js';
 import { CRASH, groupIn, World } from '../testing/world.js';
 import { alertsBody, edited, webhookBody } from '../src/index.js';
@@ -45,21 +46,16 @@ const report = (nodeIds: string[], calls: CallReport[], routes: RouteReport[] = 
   world.report(nodeIds, { results: { count: 0, failed: 0, calls, routes } });
 const titles = (): string[] => world.open.map(({ title }) => title).sort();
 const paths = (): string[] => world.open[0]?.affected?.map(({ name, through }) => `${name} < ${through}`) ?? [];
-const failCheck = (nodeIds: string[], detail: string): void =>
-  world.set(
-    nodeIds,
-    'DEGRADED',
-    { kind: 'text', text: '' },
-    {
-      failing: {
-        cause: 'check',
-        detail: `it fails the check ${detail}`,
-        isTotal: true,
-        isOut: true,
-        sinceUnixMs: world.nowUnixMs,
-      },
+const failCheck = (nodeIds: string[], name: string, detail = ''): void =>
+  world.set(nodeIds, 'DEGRADED', undefined, {
+    failing: {
+      cause: 'check',
+      ...faultFields({ kind: 'check', name, detail }),
+      isTotal: true,
+      isOut: true,
+      sinceUnixMs: world.nowUnixMs,
     },
-  );
+  });
 const webFails = (): void => report(of('web'), [call('http://orders:80', {})], [route('GET /', { code: '502' })]);
 const mute = (key: string): void =>
   void (world.state = edited(world.state, [{ kind: 'mute', mute: { key, untilUnixMs: 9e12, reason: '' } }]));
@@ -219,7 +215,7 @@ describe('one cause', () => {
     const checked = { source: 'file', checks: [{ name: 'tcp', url: 'tcp://db:5432', everyMs: 1 }] };
     if (isChecked) world.set(world.add('pg', 1, { checked }), 'DOWN', CRASH);
     report(of('orders', 'billing'), []);
-    failCheck(of('orders', 'billing'), 'database: timed out');
+    failCheck(of('orders', 'billing'), 'database', 'timed out');
     webFails();
     world.run(90);
     expect([world.sent, world.open[0]?.severity, paths()]).toEqual([
@@ -355,8 +351,8 @@ describe('two causes', () => {
   });
 
   test('checks of one name that fail in different ways stay apart', () => {
-    failCheck(of('orders'), 'db: refused');
-    failCheck(of('billing'), 'db: wrong password');
+    failCheck(of('orders'), 'db', 'refused');
+    failCheck(of('billing'), 'db', 'wrong password');
     world.run(1);
     expect(world.open).toHaveLength(2);
   });
@@ -378,7 +374,7 @@ describe('two causes', () => {
     databaseStops();
     world.run(10);
     crash(['web-1'], BUG.error);
-    failCheck(['web-2'], 'search: socket hang up');
+    failCheck(['web-2'], 'search', 'socket hang up');
     world.run(1);
     expect(titles()).toContainEqual(expect.stringContaining('web-1 crashed'));
     expect(world.open.filter((problem) => 'error' in problem)).toEqual([]);

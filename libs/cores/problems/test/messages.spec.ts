@@ -186,7 +186,7 @@ test.each([
   stock();
   world.run(seconds);
   const down = { kind: 'down', nodeId: 'stock-1', incarnation: 1, failure: 'crashed', reason: CRASH };
-  expect(JSON.stringify(world.reports.explained(down as never)).includes('ran out of heap')).toBe(isExplained);
+  expect(JSON.stringify(world.reports.explained(down as never)).includes('near-limit')).toBe(isExplained);
 });
 
 test('the 95th percentile is of the latest calls of all members together', () => {

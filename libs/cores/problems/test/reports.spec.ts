@@ -176,7 +176,7 @@ test('a problem says that its member is ejected', () => {
   world.set('orders-1', 'DEGRADED', { kind: 'failing', fault }, { failing });
   world.report('orders-1', { results: { count: 20, failed: 20, isEjected: true } });
   world.run(60);
-  expect(world.open[0]?.reason).toContain('It answered 500. It is ejected from the Kubernetes Service');
+  expect(world.open[0]?.reason).toContain('It is ejected from the Kubernetes Service');
 });
 
 test('sends that are not overdue yet are named when a consumer notices the outage first', () => {

@@ -182,7 +182,7 @@ test('failing requests are a problem at once, but slowness, an endless start and
   expect(world.open).toMatchObject([
     {
       title: 'web-1 is failing requests',
-      reason: 'It answered 40 of 40 requests with 500. 2 of 3 members of web are getting traffic.',
+      reason: 'It returned 500 for 100% of 40 requests when it was flagged. 2 of 3 members of web are getting traffic.',
     },
   ]);
   world.run(60);

@@ -4,6 +4,7 @@
  * @slow
  */
 import type { Brake, Shed, TurnedAway } from '@muster/contracts';
+import { faultFields } from '@muster/explain';
 import type { Watched } from '../src/index.js';
 import { BUG, fails, REFUSED, Shop } from '../testing/examples/example.js';
 import { CRASH, SILENCE } from '../testing/world.js';
@@ -141,12 +142,12 @@ test('the failures of a service whose members are all drained are found', () => 
 
 describe('a member that refuses what its peers serve', () => {
   const mark: Play = (shop) => {
-    const detail = 'it answered 100% of 12 requests with 401 in the last 3 s; the other one 0%';
+    const figures = faultFields({ kind: 'errors', share: 1, count: 12, status: 401, windowMs: 3000 });
     shop.amend('orders-2', {
       status: 'DEGRADED',
       failing: {
         cause: 'errors',
-        detail,
+        ...figures,
         refusedStatus: 401,
         isTotal: true,
         isOut: false,

@@ -26,5 +26,7 @@ export const readFailedCheck = ({ failing, status }: Watched): string | undefine
   failing?.detailFacts?.kind === 'check' && status !== 'DOWN' ? failing.detailFacts.name : undefined;
 
 /** True if failed requests are the reason for the member's low health score. */
-export const isScoredForFailures = ({ reasonFacts: facts }: Watched): boolean =>
-  facts?.kind === 'score' && (facts.fault ?? facts.symptom)?.kind === 'errors';
+export function isScoredForFailures({ reasonFacts: facts }: Watched): boolean {
+  if (facts?.kind === 'failing') return facts.fault.kind === 'errors';
+  return facts?.kind === 'score' && (facts.fault ?? facts.symptom)?.kind === 'errors';
+}

@@ -1,5 +1,6 @@
 /** Defines an example of a message, and the small shop in which most examples happen. */
 import type { CallReport, ExitReport, Failures, Results } from '@muster/contracts';
+import { faultFields } from '@muster/explain';
 import type { CauseKind } from '../../src/links/traits.js';
 import { crashed } from '../reasons.js';
 import { World } from '../world.js';
@@ -95,8 +96,13 @@ export class Shop extends World {
     this.failOn('web', 'POST /checkout', fails(ORDERS, failure));
   }
 
-  mark(name: string, status: 'DEGRADED' | 'JOINING', check: string): void {
-    const failing = { cause: 'check', detail: `it fails the check ${check}`, isTotal: true, isOut: true };
+  mark(name: string, status: 'DEGRADED' | 'JOINING', check: string, detail = ''): void {
+    const failing = {
+      cause: 'check',
+      ...faultFields({ kind: 'check', name: check, detail }),
+      isTotal: true,
+      isOut: true,
+    };
     this.set(
       this.of(name),
       status,

@@ -69,13 +69,13 @@ export const OF_MEMBERS: readonly Example[] = [
   inShop(
     'marked',
     'The health check of one member fails.',
-    (shop) => shop.mark('orders-1', 'DEGRADED', 'search-index: not loaded'),
+    (shop) => shop.mark('orders-1', 'DEGRADED', 'search-index', 'not loaded'),
     70,
   ),
   inShop(
     'not-ready',
     'A new member never passes its health check.',
-    (shop) => shop.mark('orders-1', 'JOINING', 'search-index: not loaded'),
+    (shop) => shop.mark('orders-1', 'JOINING', 'search-index', 'not loaded'),
     70,
   ),
   inShop('doubled', 'Two machines were cloned with their host name.', (shop) => {
@@ -108,7 +108,7 @@ export const OF_MEMBERS: readonly Example[] = [
     'check',
     'The same health check fails in two services.',
     (shop) => {
-      for (const service of ['orders', 'billing']) shop.mark(service, 'DEGRADED', 'vault: timed out');
+      for (const service of ['orders', 'billing']) shop.mark(service, 'DEGRADED', 'vault', 'timed out');
     },
     70,
   ),
