@@ -56,7 +56,9 @@ export function problemMarkdown(problem: Problem, isoOf: (unixMs: number) => str
     ['Impact', problem.impact],
     ['Lost in total', problem.lostWork && describeLostWork(problem.lostWork)],
     ['Started', moment(closedAtUnixMs === undefined ? openedAtUnixMs : startedAtUnixMs)],
-    partOf === undefined ? ['Resolved', end] : ['Merged', `into ${partOf} at ${moment(closedAtUnixMs ?? endedAtUnixMs)}`],
+    partOf === undefined
+      ? ['Resolved', end]
+      : ['Merged', `into ${partOf} at ${moment(closedAtUnixMs ?? endedAtUnixMs)}`],
     ['Acknowledged by', problem.acknowledged?.by],
     ['Came back', returns && formatReturns(returns)],
     ['Members', nodeIds.length === 0 ? '' : nodeIds.join(', ') + more],
