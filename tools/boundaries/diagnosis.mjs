@@ -9,6 +9,8 @@ const STAGES = ['input', 'topology', 'symptoms', 'links', 'incidents', 'severity
 const DRIVERS = ['state', 'step'];
 /** Reads the texts of foreign errors, and none of our own sentences. */
 const PROSE_READER = 'input/prose.ts';
+/** This function of it reads a `reason` that an application's own check has written. */
+const FOREIGN_REASON_READER = 'parseConsumerError';
 /** Redacts and erases finished texts. */
 const REWRITER = 'state/quoted-texts.ts';
 /** These files make the names of suspects, which are stored identifiers, and shorten texts without reading them. */
@@ -110,10 +112,14 @@ const proseReads = (nodes) =>
 /** A `detail` is foreign only inside facts. That of a mark is our own sentence. */
 const sentenceReads = (nodes) =>
   nodes
+    .filter((node) => !isInside(node, FOREIGN_REASON_READER))
     .filter(
       (node) => OWN_SENTENCES.includes(fieldReadBy(node)) || /^(?:\w+\.)*failing\??\.detail$/.test(node.getText()),
     )
     .map((node) => [node, `must not read '${fieldReadBy(node)}': it is our own sentence, so read its facts`]);
+
+const isInside = (node, name) =>
+  ts.findAncestor(node, (outer) => ts.isVariableDeclaration(outer) && outer.name.getText() === name) !== undefined;
 
 function fieldReadBy(node) {
   if (ts.isPropertyAccessExpression(node)) return node.name.text;

@@ -25,6 +25,11 @@ const EXEMPT = [
   'libs/cores/problems/src/text/title.ts',
   'libs/cores/explain/src/advice.ts',
   'libs/cores/report-texts/src/commands.ts',
+  // These leave out what a message would say twice, or erase the paths of routes.
+  'libs/cores/problems/src/notify/text.ts',
+  'libs/cores/problems/src/state/quoted-texts.ts',
+  // The `detail` of a consumer's passing check is a state and a member id, in a fixed form.
+  'libs/cores/consumption/src/check.ts',
   // This `reason` is a code.
   'libs/cores/reports/src/processes/shed.ts',
 ];

@@ -27,8 +27,8 @@ export const formatShort = (ms: number): string =>
 export const formatShare = (share: number): string => `${Math.round(share * 100)}%`;
 
 /** `1 member`, `1,200 members`. */
-export const formatCount = (count: number, one: string, many = `${one}s`): string =>
-  `${formatNumber(count)} ${count === 1 ? one : many}`;
+export const formatCount = (count: number, singular: string, plural = `${singular}s`): string =>
+  `${formatNumber(count)} ${count === 1 ? singular : plural}`;
 
 export const formatNumber = (value: number): string => String(Math.round(value)).replace(/\B(?=(\d{3})+$)/g, ',');
 

@@ -3,7 +3,7 @@ export interface Subject {
   readonly it: string;
   readonly its: string;
   /** Chooses between the singular and the plural of a phrase. */
-  readonly form: (one: string, many: string) => string;
+  readonly form: (singular: string, plural: string) => string;
 }
 
 export const IT: Subject = { it: 'it', its: 'its', form: (singular) => singular };

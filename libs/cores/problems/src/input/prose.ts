@@ -2,7 +2,8 @@
  * Reads the texts of foreign errors, as crashes, checks and consumers quote them. This file is the only place in the
  * diagnosis that applies patterns to a text. Muster's own sentences are never read: their facts are fields.
  */
-import type { Exit, Failures, Problem } from '@muster/contracts';
+import type { ConsumerGroup, Exit, Failures, Problem } from '@muster/contracts';
+import { errorOfVerdict } from '@muster/explain';
 import { addressIn } from '@muster/reports';
 import type { Watched } from './facts.js';
 
@@ -96,6 +97,9 @@ function quoteExit(exit: Exit | undefined): string {
 export const identifyCheckError = quoteCheck;
 export const parseCheckError = (member: Watched): Mention => parseMention(quoteCheck(member));
 export const parseLastWords = (lastWords: Exit | undefined): Mention => parseMention(quoteExit(lastWords));
+/** A consumer without a verdict is judged by the application's own check, so its reason is a foreign text. */
+export const parseConsumerError = ({ reason, reasonFacts }: NonNullable<ConsumerGroup['reasons']>[number]): Mention =>
+  parseMention(reasonFacts === undefined ? reason : errorOfVerdict(reasonFacts));
 /** True if the error with which a process ended says that a server refused its connection. */
 export const isConnectionRefused = (lastWords: Exit): boolean => quoteExit(lastWords).includes('ECONNREFUSED');
 

@@ -3,11 +3,10 @@
  * topic receives no records, and requests that get no reply.
  */
 import type { ConsumerGroup } from '@muster/contracts';
-import { errorOfVerdict } from '@muster/explain';
 import { FAILURES_MIN, isHandler } from '@muster/reports';
 import { hasWaited, isOwnFault } from '../input/errors.js';
 import { type Facts, getFreshReport, buildConsumerGroupKey } from '../input/facts.js';
-import { parseMention } from '../input/prose.js';
+import { parseConsumerError } from '../input/prose.js';
 import { countSlowCalls } from '../symptoms/of-calls.js';
 import { filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
@@ -32,7 +31,7 @@ export function explainStuckGroups(graph: Graph, { facts }: Context): void {
 
 function holdsUpConsumer(
   { symptom, calls }: MemberCalls,
-  { reason, reasonFacts: verdict }: NonNullable<ConsumerGroup['reasons']>[number],
+  consumer: NonNullable<ConsumerGroup['reasons']>[number],
   graph: Graph,
   facts: Facts,
 ): boolean {
@@ -52,10 +51,10 @@ function holdsUpConsumer(
     );
     return hasLinkedHandler || failsOnTheseCalls || symptom.isBlocking;
   }
+  const verdict = consumer.reasonFacts;
   const isHandlerHeld = verdict?.kind === 'hanging' || verdict?.kind === 'outlasting';
   if (isHandlerHeld) return symptom.isWaiting && countSlowCalls(calls) > 0;
-  const error = verdict === undefined ? reason : errorOfVerdict(verdict);
-  return hasLinkedHandler || (symptom.isFailing && parseMention(error).isQuoting(calls.failures));
+  return hasLinkedHandler || (symptom.isFailing && parseConsumerError(consumer).isQuoting(calls.failures));
 }
 
 /** Adds a symptom for each group that reads a topic to which sends fail, so that the group is listed as affected. */
