@@ -42,7 +42,7 @@ async function describeSchemas() {
           jsonSchema.properties[field] = { description, allOf: [jsonSchema.properties[field]] };
     },
   });
-  return mapValues(schemas, ({ $id: _, $schema: __, ...schema }) => flattened(schema));
+  return mapValues(schemas, ({ $id: _id, $schema: _dialect, ...schema }) => flattened(schema));
 }
 
 /** Draft 7 ignores what stands beside a reference, so only a reference needs the `allOf` around it. */

@@ -31,7 +31,7 @@ const placeOf = (file) => (STAGES.includes(folderOf(file)) ? STAGES.indexOf(fold
 
 /** The names that the index of `@muster/reports` exports from its file on the last words of processes. */
 export const textExportsOf = (index) =>
-  importsOf(index).flatMap(({ specifier, names }) => (/\/last-words\.js$/.test(specifier) ? names : []));
+  importsOf(index).flatMap(({ specifier, names }) => (specifier.endsWith('/last-words.js') ? names : []));
 
 /** What a file of the product breaks, each with its line. `reportTexts`: the text functions of `@muster/reports`. */
 export function diagnosisFaultsIn(where, source, reportTexts) {
