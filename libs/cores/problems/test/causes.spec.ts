@@ -3,8 +3,9 @@
  *
  * @slow
  */
-import type { CallReport, Failures, RouteReport } from '@muster/contracts';
+import type { CallReport, RouteReport } from '@muster/contracts';
 import { faultFields } from '@muster/explain';
+import { call, route } from '../testing/failing-reports.js';
 import { crashed } from '../testing/reasons.js';
 import { CRASH, groupIn, World } from '../testing/world.js';
 import { alertsBody, edited, webhookBody } from '../src/index.js';
@@ -12,25 +13,6 @@ import { alertsBody, edited, webhookBody } from '../src/index.js';
 const DB = 'postgres://db:5432';
 const REFUSED = { class: 'connect', code: 'ECONNREFUSED', error: 'Error: connect ECONNREFUSED 10.0.0.5:5432' };
 const BUG = { class: 'bug', code: '500', error: 'TypeError: no rate', at: 'tax.ts:41' };
-const failures = (more: Partial<Failures>): Failures => ({
-  failed: 20,
-  streak: 20,
-  streakMs: 5000,
-  lastMs: 0,
-  code: '500',
-  ...more,
-});
-const call = (to: string, more?: Partial<Failures>): CallReport => ({
-  to,
-  n: 20,
-  ms: 1,
-  ...(more && { failures: failures(more) }),
-});
-const route = (name: string, more: Partial<Failures>): RouteReport => ({
-  route: name,
-  n: 20,
-  failures: failures(more),
-});
 const of = (...services: string[]): string[] => services.flatMap((service) => [`${service}-1`, `${service}-2`]);
 const sender = {
   cluster: 'muster',

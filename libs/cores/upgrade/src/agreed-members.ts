@@ -98,5 +98,5 @@ export const toReleasedSnapshot = <Snapshot extends MembershipSnapshot>(snapshot
       const { detailFacts: _, ...rest } = failing;
       return { ...rest, detail: WORDS_OF_2_0.fault(faultDetailOf(failing)) };
     },
-    update: ({ isRemoved: _, ...change }) => change,
+    update: ({ isRemoved: _isRemoved, ...change }) => change,
   });

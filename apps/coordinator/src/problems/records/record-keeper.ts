@@ -46,7 +46,7 @@ export class RecordKeeper {
   /** Maps the id of a missing record to the time at which the other coordinators are asked for it again. */
   private askAtMs = new Map<string, number>();
   private readonly errors = new LogThrottle();
-  private opening: Promise<void> | undefined;
+  private opening: Promise<unknown> | undefined;
   private underway: Promise<void> | null = null;
 
   constructor(private readonly options: RecordKeeperOptions) {}
@@ -94,9 +94,10 @@ export class RecordKeeper {
     return (entry && (await files.readCharts(entry).catch(this.warn))) ?? released.of(problem);
   }
 
-  private open(): Promise<void> {
+  private async open(): Promise<void> {
     const { files, released } = this.options;
-    return (this.opening ??= Promise.all([files.open().catch(this.warn), released.open().catch(this.warn)]).then());
+    this.opening ??= Promise.all([files.open().catch(this.warn), released.open().catch(this.warn)]);
+    await this.opening;
   }
 
   /** Removal comes first, so that a full disk gets room. A step that fails does not hold up the others. */
