@@ -1,4 +1,5 @@
 import type { Brake, ClusterStatus, MemberMark, MemberStatus, MemberStatusView, WatchMessage } from '@muster/contracts';
+import { formatReason } from '@muster/explain';
 import { MembershipView } from './membership-view.js';
 
 const member = (nodeId: string, status: MemberStatus, changedAtUnixMs = 1000): MemberStatusView => ({
@@ -54,9 +55,9 @@ const brief = (view: MembershipView, message: WatchMessage) =>
       case 'status':
         return `${change.nodeId} ${change.from} ${change.to}`;
       case 'update':
-        return `${change.nodeId}: ${change.what} (${change.reason})`;
+        return `${change.nodeId}: ${change.what} (${formatReason(change.reason)})`;
       case 'brake':
-        return `${change.zone} ${change.step} (${change.reason})`;
+        return `${change.zone} ${change.step} (${formatReason(change.reason)})`;
     }
   });
 
