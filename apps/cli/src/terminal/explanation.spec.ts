@@ -4,6 +4,7 @@ import pc from 'picocolors';
 import { explain } from './explanation.js';
 
 const NOW = 1_795_218_053_000;
+const CRASHED = reasonFields({ kind: 'crashed', seenBy: [], hasHungUp: false, silenceMs: 400 });
 const evidence = (more: Partial<Evidence> = {}): Evidence => ({
   class: 'alive',
   silenceMs: 400,
@@ -102,12 +103,12 @@ const sentences: ReadonlyArray<{ name: string; of: Why; says: RegExp }> = [
     name: 'the crash behind a DOWN',
     of: why({
       status: 'DOWN',
-      reason: 'refused',
+      ...CRASHED,
       lastVerdict: {
         status: 'DOWN',
         index: 9,
         atUnixMs: NOW - 1000,
-        reason: 'refused',
+        ...CRASHED,
         observers: ['c1', 'g1'],
         evidence: evidence({ class: 'crashed', probes: [{ by: 'g1', result: 'refused', ageMs: 1, mainLagMs: 0 }] }),
       },
@@ -225,7 +226,7 @@ test('phi is drawn over silence, with a pointer at where the member is', () => {
 
 test('two processes under one node id are named with both addresses, and when that was', () => {
   const process = { incarnation: 1, httpUrl: null, probeUrl: null };
-  const detail = 'two processes beat under this node id, at http://a:1 and http://b:1: give each its own node.id';
+  const detail = 'two processes use this node id, at http://a:1 and http://b:1: give each its own node.id';
   const doubled = { older: process, newer: process, seenUnixMs: NOW - 60_000, isLive: true, detail };
   expect(text(why({ doubled }))).toContain(
     '  node id    two processes use this node id, at http://a:1 and http://b:1: give each its own node.id',

@@ -55,9 +55,9 @@ const brief = (view: MembershipView, message: WatchMessage) =>
       case 'status':
         return `${change.nodeId} ${change.from} ${change.to}`;
       case 'update':
-        return `${change.nodeId}: ${change.what} (${formatReason(change.reason)})`;
+        return `${change.nodeId}: ${change.what} (${change.reason ? formatReason(change.reason) : ''})`;
       case 'brake':
-        return `${change.zone} ${change.step} (${formatReason(change.reason)})`;
+        return `${change.zone} ${change.step} (${change.reason ? formatReason(change.reason) : ''})`;
     }
   });
 
@@ -103,7 +103,7 @@ describe('a view of the membership', () => {
     ]);
     expect(
       view.apply(changed('HEALTHY', { ...marked('a', 'cordoned', 'damped'), status: 'SUSPECT' }), 0),
-    ).toMatchObject([{ kind: 'status', to: 'SUSPECT', reason: 'because · cordoned' }]);
+    ).toMatchObject([{ kind: 'status', to: 'SUSPECT', reason: { text: 'because' }, gainedMarks: ['cordoned'] }]);
   });
 
   test('brakes are news, and those that came or went while nobody was connected are told after the reconnect', () => {

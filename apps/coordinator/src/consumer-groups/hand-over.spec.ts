@@ -61,7 +61,7 @@ test('ten consumers of one process are removed at once, whatever the brokers say
     answer: (group) => Promise.resolve(odd[group] ?? 'removed'),
   }).die('crashed');
   expect([asked.length, timers.pendingCount]).toEqual([10, 0]);
-  expect(notes).toEqual([expect.stringContaining('groups "g3", "g4", "g5" and 4 more')]);
+  expect(notes).toEqual([{ kind: 'text', text: expect.stringContaining('groups "g3", "g4", "g5" and 4 more') }]);
 });
 
 test.each<[string, string, Partial<Scene>, number]>([

@@ -1,4 +1,4 @@
-import type { MemberMark, MemberRecord } from '@muster/contracts';
+import type { MemberMark, MemberRecord, Reason } from '@muster/contracts';
 import { reasonFields } from '@muster/explain';
 import type { Change } from '@muster/membership';
 import type { Cluster } from '../agreement/cluster.js';
@@ -21,14 +21,20 @@ const record = (marks: readonly MemberMark[], nodeId = 'a'): MemberRecord => ({
   index: 9,
   term: 1,
 });
-const updated = (index: number, reason: string, ...marks: MemberMark[]): Change => ({
+const order = (action: 'cordon' | 'uncordon' | 'drain', by: string): Reason => ({
+  kind: 'operator',
+  action,
+  by,
+  comment: '',
+});
+const updated = (index: number, reason: Reason, ...marks: MemberMark[]): Change => ({
   kind: 'updated',
   index,
   ordinal: 0,
   term: 1,
   atUnixMs: index * 1000,
   member: record(marks),
-  ...reasonFields({ kind: 'text', text: reason }),
+  ...reasonFields(reason),
 });
 
 function whyOf(hasQuorum: boolean, forgottenIndex: number, now: readonly MemberMark[], changes: readonly Change[]) {
@@ -66,29 +72,27 @@ test('a mark is told with the latest change that brought it, not with those that
     marked(
       0,
       ['cordoned', 'draining'],
-      updated(3, 'cordoned by ada', 'cordoned'),
-      updated(4, 'uncordoned by ada'),
-      updated(5, 'cordoned by bob', 'cordoned'),
-      updated(6, 'drained by eve', 'cordoned', 'draining'),
+      updated(3, order('cordon', 'ada'), 'cordoned'),
+      updated(4, order('uncordon', 'ada')),
+      updated(5, order('cordon', 'bob'), 'cordoned'),
+      updated(6, order('drain', 'eve'), 'cordoned', 'draining'),
     ),
   ).toEqual([
-    { mark: 'cordoned', reasonFacts: { kind: 'operator', action: 'cordon', by: 'bob', comment: '' }, atUnixMs: 5000 },
-    { mark: 'draining', reasonFacts: { kind: 'operator', action: 'drain', by: 'eve', comment: '' }, atUnixMs: 6000 },
+    { mark: 'cordoned', ...reasonFields(order('cordon', 'bob')), atUnixMs: 5000 },
+    { mark: 'draining', ...reasonFields(order('drain', 'eve')), atUnixMs: 6000 },
   ]);
 });
 
 test('a mark whose change is forgotten is laid at the door of no other change', () => {
-  expect(marked(3, ['cordoned', 'draining'], updated(6, 'drained by eve', 'cordoned', 'draining'))).toEqual([]);
+  expect(marked(3, ['cordoned', 'draining'], updated(6, order('drain', 'eve'), 'cordoned', 'draining'))).toEqual([]);
   expect(
     marked(
       3,
       ['cordoned', 'draining'],
-      updated(5, 'moved', 'cordoned'),
-      updated(6, 'drained by eve', 'cordoned', 'draining'),
+      updated(5, { kind: 'text', text: 'moved' }, 'cordoned'),
+      updated(6, order('drain', 'eve'), 'cordoned', 'draining'),
     ),
-  ).toEqual([
-    { mark: 'draining', reasonFacts: { kind: 'operator', action: 'drain', by: 'eve', comment: '' }, atUnixMs: 6000 },
-  ]);
+  ).toEqual([{ mark: 'draining', ...reasonFields(order('drain', 'eve')), atUnixMs: 6000 }]);
 });
 
 test('changes of other members and brakes say nothing about a mark', () => {
@@ -107,9 +111,7 @@ test('changes of other members and brakes say nothing about a mark', () => {
       ['cordoned'],
       other,
       { kind: 'removed', index: 5, ordinal: 0, term: 1, atUnixMs: 5000, nodeId: 'a' },
-      updated(6, 'cordoned by ada', 'cordoned'),
+      updated(6, order('cordon', 'ada'), 'cordoned'),
     ),
-  ).toEqual([
-    { mark: 'cordoned', reasonFacts: { kind: 'operator', action: 'cordon', by: 'ada', comment: '' }, atUnixMs: 6000 },
-  ]);
+  ).toEqual([{ mark: 'cordoned', ...reasonFields(order('cordon', 'ada')), atUnixMs: 6000 }]);
 });

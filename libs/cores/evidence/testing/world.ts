@@ -450,6 +450,8 @@ function where(partition: number | null): string {
 
 /** The facts of a reason on one line, such as `steady beats=3`, so that no episode depends on a sentence. */
 function traceOf({ kind, ...facts }: Partial<Record<string, unknown>> = {}): string {
-  const pairs = Object.entries(facts).map(([name, value]) => `${name}=${JSON.stringify(value).replaceAll('"', '')}`);
+  const pairs = Object.entries(facts)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}=${JSON.stringify(value).replaceAll('"', '')}`);
   return [kind, ...pairs].join(' ');
 }
