@@ -31,7 +31,9 @@ test(
     for (const { key, openedAtUnixMs } of expected.problems.problems)
       expect([...now.problems, ...now.closed]).toContainEqual(expect.objectContaining({ key, openedAtUnixMs }));
     const past = await server.answers(`/cluster/events?format=json&before=${Number.MAX_SAFE_INTEGER}`, 'mailer-1');
-    expect((JSON.parse(past) as PastEvents).events).toEqual(expect.arrayContaining([...expected.events.events]));
+    // An event gains the facts of its sentences when it is loaded, and keeps all that was stored.
+    const asStored = JSON.parse(past, (name, value) => (name.endsWith('Facts') ? undefined : value)) as PastEvents;
+    expect(asStored.events).toEqual(expect.arrayContaining([...expected.events.events]));
     expect(await server.read('/cluster/members/resets-1')).toContain('"cordoned"');
     expect(readFileSync(join(server.home, 'secret'))).toEqual(readFileSync(join(server.home, 'server', 'secret')));
   },
