@@ -121,9 +121,8 @@ describe.each(DATABASE_KINDS)('history on %s', (kind) => {
     const updateFacts = { kind: 'ended-unwatched' } as const;
     const removal = { ...rest, data: { ...data, update: 'in any words', updateFacts, isRemoved: true } };
     const { positions, writer } = replica(database, EVENT_TABLE);
-    await rowsOf(database, 'DELETE FROM bus_position');
     await positions.assign([{ topic: EVENTS_TOPIC.name, partition: 0 }]);
-    await writer.write(eventBatch([removal]));
+    await writer.write(eventBatch([removal], EVENTS.length + 1));
     expect(await api.member('billing-2', days(19.5, 18.5))).toMatchObject({
       downMs: DAY / 2,
       changes: [{ reasonFacts: updateFacts }],

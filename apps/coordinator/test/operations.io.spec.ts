@@ -25,11 +25,7 @@ async function withMember() {
   const app = await start();
   const node = beating({ nodeId: 'n1' }, overBus(app.bus));
   await app.until('n1', 'HEALTHY');
-  const order = async (
-    what: string,
-    body: unknown = { reason: { kind: 'text', text: 'new kernel' } as const, by: 'ada' },
-    nodeId = 'n1',
-  ) => {
+  const order = async (what: string, body: unknown = { reason: 'new kernel', by: 'ada' }, nodeId = 'n1') => {
     const { code, body: answer } = await app.postTo(`/cluster/members/${nodeId}/${what}`, body);
     return { code, answer };
   };

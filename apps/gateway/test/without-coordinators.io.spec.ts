@@ -236,7 +236,7 @@ test('two processes with one node id are reported, and the older one is back whe
   await member('a', [one], { httpUrl: 'http://127.0.0.1:1' });
   await until('the first is there', isShown(one, 'a', 'HEALTHY'));
   const newer = await member('a', [one], { httpUrl: 'http://127.0.0.1:2' });
-  const told = /two processes beat under this node id, at http:..127.0.0.1:1.* and http:..127.0.0.1:2/;
+  const told = /two processes use this node id, at http:..127.0.0.1:1.* and http:..127.0.0.1:2/;
   const textOf = async (path: string): Promise<string> => (await ask(one, path)).text();
   await until('an event tells it', async () => told.test(await textOf('/cluster/events?format=json&nodeId=a')));
   expect(whySchema.parse(await read(one, '/cluster/members/a/why')).doubled?.detail).toMatch(told);

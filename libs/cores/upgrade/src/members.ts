@@ -39,7 +39,7 @@ const upgradeUpdate = <Holder extends Updated>(holder: Holder): Holder =>
 
 export function upgradeStatus(status: ClusterStatus): ClusterStatus {
   const members = Object.entries(status.membership).map(([nodeId, member]) => [nodeId, upgradeMember(member)] as const);
-  return { ...status, brakes: status.brakes.map(upgradeReason), membership: Object.fromEntries(members) };
+  return { ...status, brakes: (status.brakes ?? []).map(upgradeReason), membership: Object.fromEntries(members) };
 }
 
 export function upgradeWatchMessage(message: WatchMessage): WatchMessage {

@@ -74,8 +74,8 @@ test('a call that is too late, or that its caller gives up, ends then', async ()
   const billing = clientOf(watchServer.url).service('billing');
   expect(await failureOf(billing.fetch('/', { timeoutMs: 100 }))).toMatchObject({ code: 'MEMBER_TIMEOUT' });
   const stop = new AbortController();
-  const call = failureOf(billing.fetch('/', { signal: stop.signal }));
-  await until('it to be asked', () => instances[0]?.seen.length === 2);
+  const call = failureOf(billing.fetch('/given-up', { signal: stop.signal }));
+  await until('it to be asked', () => instances[0]?.seen.includes('GET /given-up') === true);
   stop.abort(new Error('no longer wanted'));
   expect((await call).message).toBe('no longer wanted');
 });
