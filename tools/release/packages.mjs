@@ -26,7 +26,18 @@ import { libraryFolder } from '../workspace.mjs';
 
 const PACKAGES = ['contracts', 'agent'];
 /** Private libraries: a package that uses one gets a copy in `dist/NAME`. */
-const PRIVATE = ['base', 'consumption', 'counting', 'leases', 'leasing', 'membership', 'net', 'prober', 'sqlite-files'];
+const PRIVATE = [
+  'base',
+  'consumption',
+  'counting',
+  'leases',
+  'leasing',
+  'membership',
+  'net',
+  'prober',
+  'sqlite-files',
+  'wording',
+];
 /** The bus changes kafkajs in memory, so its package brings a copy that the application does not share. */
 const OWN_COPIES = ['kafkajs'];
 const OF_THE_WORKSPACE = ['private', 'files', 'scripts', 'devDependencies', 'nx'];

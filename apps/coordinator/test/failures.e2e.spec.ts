@@ -122,7 +122,7 @@ test('a member whose main loop stands still is SUSPECT although it beats, and is
   // So long that it is seen although we stand still for a part of it.
   it.member('a').block(8000);
   const { membership } = await it.untilIs('a', 'SUSPECT');
-  expect(membership['a']?.reason).toMatch(/main loop/);
+  expect(membership['a']?.reason).toMatch(/event loop/);
   await it.untilIs('a', 'HEALTHY');
 });
 
