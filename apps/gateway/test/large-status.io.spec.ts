@@ -14,7 +14,10 @@ const status = async (query = ''): Promise<ClusterStatus> =>
 
 beforeAll(async () => {
   coordinator = await world.coordinator(
-    ...NAMES.map((name): Parameters<typeof memberOf> => [name, { reason: 'grün' }]),
+    ...NAMES.map((name): Parameters<typeof memberOf> => [
+      name,
+      { reason: 'grün', reasonFacts: { kind: 'text', text: 'grün' } },
+    ]),
   );
   gateway = await world.gateway([coordinator.url]);
   await until('the gateway is ready', isReady(gateway));

@@ -18,8 +18,9 @@ import { readReason } from './sentences/read-reason.js';
 type Reasoned = Pick<MemberRecord, 'reason' | 'reasonFacts'>;
 type Updated = { readonly update?: string | undefined; readonly updateFacts?: Reason | undefined };
 
+/** The command line does not validate answers, so a missing sentence must not fail one. */
 export const upgradeReason = <Holder extends Reasoned>(holder: Holder): Holder & { reasonFacts: Reason } =>
-  hasFacts(holder) ? holder : { ...holder, reasonFacts: readReason(holder.reason) };
+  hasFacts(holder) ? holder : { ...holder, reasonFacts: readReason(holder.reason ?? '') };
 
 const hasFacts = <Holder extends Reasoned>(holder: Holder): holder is Holder & { reasonFacts: Reason } =>
   holder.reasonFacts !== undefined;
