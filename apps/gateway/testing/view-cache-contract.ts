@@ -16,7 +16,7 @@ export interface CacheUnderTest {
 const viewAt = (asOfUnixMs: number): SavedView => ({
   v: 1,
   asOfUnixMs,
-  status: statusOf(memberOf(`node-${asOfUnixMs}`)),
+  status: statusOf(memberOf(`node-${asOfUnixMs}`, { reasonFacts: { kind: 'text', text: 'for a test' } })),
 });
 
 export function viewCacheContract(name: string, underTest: () => CacheUnderTest): void {

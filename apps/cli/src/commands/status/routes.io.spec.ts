@@ -3,7 +3,16 @@ import { EXIT } from '../../exit-codes.js';
 
 const visit = new Visit();
 
-const counts = { inflight: 2, latencyMs: 4.25, answered: 17, unreachable: 0, broken: 0, silent: 0, lastFault: null };
+const counts = {
+  inflight: 2,
+  latencyMs: 4.25,
+  answered: 17,
+  unreachable: 0,
+  broken: 0,
+  silent: 0,
+  errors: 0,
+  lastFault: null,
+};
 const body = {
   routes: [{ prefix: '/shop', service: 'shop', path: '/', methods: ['GET'], allow: 'signed-in', from: 'file' }],
   members: [
