@@ -22,6 +22,13 @@ afterAll(() => Promise.all([server.close(), inbox.close()]), WAIT_MS);
 const problems = async (): Promise<ClusterProblems> =>
   clusterProblemsSchema.parse(JSON.parse(await server.answers('/cluster/problems', '"name":"webhook"')));
 
+/** Leaves out the facts and the reasons of services, because the log holds neither: they are derived when it is loaded. */
+const storedPartOf = (json: string): PastEvents =>
+  JSON.parse(json, (name, value) => {
+    if (name === 'services') return (value as { reason?: string }[]).map(({ reason: _reason, ...change }) => change);
+    return name.endsWith('Facts') ? undefined : value;
+  }) as PastEvents;
+
 test(
   'it has every problem and event, the cordon and the secret',
   async () => {
@@ -31,9 +38,10 @@ test(
     for (const { key, openedAtUnixMs } of expected.problems.problems)
       expect([...now.problems, ...now.closed]).toContainEqual(expect.objectContaining({ key, openedAtUnixMs }));
     const past = await server.answers(`/cluster/events?format=json&before=${Number.MAX_SAFE_INTEGER}`, 'mailer-1');
-    // An event gains the facts of its sentences when it is loaded, and keeps all that was stored.
-    const asStored = JSON.parse(past, (name, value) => (name.endsWith('Facts') ? undefined : value)) as PastEvents;
-    expect(asStored.events).toEqual(expect.arrayContaining([...expected.events.events]));
+    expect(storedPartOf(past).events).toEqual(
+      expect.arrayContaining([...storedPartOf(JSON.stringify(expected.events)).events]),
+    );
+    expect(past).toContain('signup-1: when it began to fail, it returned 500 for 100% of 10 requests within 2 s');
     expect(await server.read('/cluster/members/resets-1')).toContain('"cordoned"');
     expect(readFileSync(join(server.home, 'secret'))).toEqual(readFileSync(join(server.home, 'server', 'secret')));
   },

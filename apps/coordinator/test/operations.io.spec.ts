@@ -440,11 +440,13 @@ test('why names who set each mark and why, and when a joining member is believed
   expect((await why()).marked).toEqual([
     {
       mark: 'cordoned',
+      reason: 'cordoned by eve',
       reasonFacts: { kind: 'operator', action: 'cordon', by: 'eve', comment: '' },
       atUnixMs: expect.any(Number),
     },
     {
       mark: 'draining',
+      reason: 'drained by an operator',
       reasonFacts: { kind: 'operator', action: 'drain', by: '', comment: '' },
       atUnixMs: expect.any(Number),
     },

@@ -33,7 +33,11 @@ test('a damaged file is an error of each use, and forgotten once the file is gon
   const damaged = join(folder, 'damaged.db');
   writeFileSync(damaged, 'no database at all, whatever its name says');
   const cache = new SqliteViewCache(damaged, 'muster', silentLogger);
-  const view = { v: 1, asOfUnixMs: 1, status: statusOf(memberOf('a')) } as const;
+  const view = {
+    v: 1,
+    asOfUnixMs: 1,
+    status: statusOf(memberOf('a', { reasonFacts: { kind: 'text', text: 'for a test' } })),
+  } as const;
   await expect(cache.load()).rejects.toThrow('not a database');
   await expect(cache.save(view)).rejects.toThrow('not a database');
   rmSync(damaged);

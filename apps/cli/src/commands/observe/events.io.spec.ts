@@ -1,4 +1,5 @@
 /** `muster events` and `muster wait`, as they are typed. */
+import { reasonFields } from '@muster/explain';
 import { Visit } from '../../../testing/visit.js';
 import { EXIT } from '../../exit-codes.js';
 
@@ -10,7 +11,7 @@ const member = (nodeId: string, service: string, zone: string, marks: readonly s
   service,
   zone,
   marks,
-  reason: 'silent',
+  ...reasonFields({ kind: 'text', text: 'silent' }),
 });
 const event = (index: number, data: object, type = 'io.muster.member.down.v1'): object => ({
   specversion: '1.0',
@@ -28,6 +29,7 @@ const EVENTS = [
     to: 'HEALTHY',
     member: member('cart-1', 'cart', 'zone-a', ['draining']),
     update: 'drained by ada: new kernel',
+    updateFacts: { kind: 'operator', action: 'drain', by: 'ada', comment: 'new kernel' },
   }),
 ];
 

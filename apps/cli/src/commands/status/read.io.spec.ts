@@ -1,5 +1,5 @@
 /** The commands that read a cluster, as they are typed, against one that answers as a test says. */
-import { faultFields } from '@muster/explain';
+import { faultFields, reasonFields } from '@muster/explain';
 import { Visit } from '../../../testing/visit.js';
 import { EXIT } from '../../exit-codes.js';
 
@@ -14,7 +14,7 @@ const member = (nodeId: string, status: string): object => ({
   status,
   service: 'node',
   zone: 'zone-a',
-  reason: 'the probe was refused',
+  ...reasonFields({ kind: 'text', text: 'the probe was refused' }),
   healthScore: 97.4,
   phiScore: 0.31,
   lastHeartbeatTime: new Date().toISOString(),
@@ -28,6 +28,7 @@ const status = (hasQuorum: boolean, ...members: object[]): object => ({
   index: 7,
   term: 2,
   ageMs: 0,
+  brakes: [],
   membership: Object.fromEntries(members.map((each) => [(each as { nodeId: string }).nodeId, each])),
 });
 
