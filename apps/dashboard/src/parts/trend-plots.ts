@@ -114,7 +114,7 @@ export function marksOf({ events, groups, fromUnixMs, stepMs, steps }: Trends): 
   };
   return [
     ...events.map((event) => {
-      const state = stateOf({ status: event.to });
+      const state = stateOf({ status: event.to, marks: [] });
       const what = event.update === undefined ? `${event.nodeId} ${state}` : event.nodeId;
       return mark(
         event.atUnixMs,

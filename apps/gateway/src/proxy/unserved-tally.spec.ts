@@ -3,9 +3,9 @@ import { UnservedTally } from './unserved-tally.js';
 test('refusals are reported for a service that has left or has a route, and not for a made-up name', () => {
   const tally = new UnservedTally();
   tally.update([
-    { nodeId: 'a', service: 'left', status: 'LEFT' },
-    { nodeId: 'b', service: 'left', status: 'HEALTHY', excluded: { cause: 'environment' } },
-    { nodeId: 'c', service: 'closed', status: 'HEALTHY' },
+    { nodeId: 'a', service: 'left', status: 'LEFT', marks: [] },
+    { nodeId: 'b', service: 'left', status: 'HEALTHY', marks: [], excluded: { cause: 'environment' } },
+    { nodeId: 'c', service: 'closed', status: 'HEALTHY', marks: [] },
   ]);
   for (const nowMs of [0, 5000])
     for (const name of ['left', 'closed', 'typo', 'routed']) tally.refused(name, name === 'routed', nowMs);
@@ -13,7 +13,7 @@ test('refusals are reported for a service that has left or has a route, and not 
     { to: 'muster://left', n: 2, failures: { streak: 2, streakMs: 6000, lastMs: 1000 } },
     { to: 'muster://routed' },
   ]);
-  tally.update([{ nodeId: 'a', service: 'left', status: 'JOINING' }]);
+  tally.update([{ nodeId: 'a', service: 'left', status: 'JOINING', marks: [] }]);
   expect(tally.reports(7000)).toMatchObject([{ to: 'muster://routed' }]);
   expect(tally.reports(200_000)).toEqual([]);
 });

@@ -210,7 +210,7 @@ const cases: ReadonlyArray<readonly [string, Partial<Listed>, string]> = [
 test.each(cases)('%s', (_, more, sentence) => expect(briefly(member(more), NOW)).toBe(sentence));
 
 test('each state has a word, and no sentence is empty', () => {
-  expect(MEMBER_STATUSES.map((status) => stateOf({ status }))).toEqual([
+  expect(MEMBER_STATUSES.map((status) => stateOf({ status, marks: [] }))).toEqual([
     'joining',
     'healthy',
     'degraded',

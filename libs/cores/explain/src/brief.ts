@@ -23,11 +23,11 @@ import { exclusionSentence } from './exclusions.js';
 import { type Marked, markSentence } from './marks.js';
 import { type Readings, worstSymptom, worstWeakness } from './symptom.js';
 
-/** What a list knows of a member. What older coordinators and slim streams leave out may be missing. */
+/** What a list knows of a member. What slim streams leave out may be missing. */
 export interface Listed
   extends
-    Pick<MemberStatusView, 'status' | 'reason' | 'reasonFacts' | 'changedAtUnixMs'>,
-    Partial<Pick<MemberStatusView, 'marks' | 'failing' | 'httpUrl' | 'isUnknown' | 'excluded'>>,
+    Pick<MemberStatusView, 'status' | 'reason' | 'reasonFacts' | 'changedAtUnixMs' | 'marks'>,
+    Partial<Pick<MemberStatusView, 'failing' | 'httpUrl' | 'isUnknown' | 'excluded'>>,
     Readings {
   /** Present for a checked member, which sends no heartbeats. */
   readonly checked?: object | undefined;
@@ -66,7 +66,7 @@ const STATE_LABELS: Readonly<Record<MemberStatus, State>> = {
 /** DOWN, SUSPECT and leaving take precedence over marks: a drained member that is DOWN is `down`. */
 export function stateOf({
   status,
-  marks = [],
+  marks,
   isUnknown,
   excluded,
 }: Pick<Listed, 'status' | 'marks' | 'isUnknown' | 'excluded'>): State {
@@ -139,7 +139,7 @@ function routingOf({ failing, httpUrl }: Listed): string {
 }
 
 /** An exclusion outlasts the marks. Among those an operator's takes precedence, because damping ends by itself. */
-function heldBack({ marks = [], marked, excluded }: Listed): string {
+function heldBack({ marks, marked, excluded }: Listed): string {
   if (excluded !== undefined) return exclusionSentence(excluded);
   const first = (['draining', 'cordoned', 'damped'] as const).find((mark) => marks.includes(mark));
   return first === undefined ? '' : markSentence(first, marked);

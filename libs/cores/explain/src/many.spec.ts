@@ -13,6 +13,7 @@ function member(nodeId: string, more: Partial<ListedMember> = {}): ListedMember 
     service,
     zone: 'zone-a',
     status: 'HEALTHY',
+    marks: [],
     ...reasonFields({ kind: 'steady', beats: 3 }),
     changedAtUnixMs: NOW - 5000,
     ...more,

@@ -69,7 +69,7 @@ function causeOf(member: ServiceMember): string {
 }
 
 /** What follows "is" or "are"; null if the mark `failing` says it better. */
-function conditionText({ status, marks = [], failing, excluded }: ServiceMember): string | null {
+function conditionText({ status, marks, failing, excluded }: ServiceMember): string | null {
   if (status === 'DOWN' || status === 'SUSPECT') return status;
   if (excluded !== undefined) return `excluded by Muster (${excluded.cause})`;
   if (marks.includes('damped')) return 'damped after repeated failures';

@@ -1,9 +1,10 @@
 /** What one member contributes to its service. Depends on the records alone, so every reader gets the same answer. */
-import type { MemberRecord } from '@muster/contracts';
+import type { MemberMark, MemberRecord } from '@muster/contracts';
 import { canAnswer, type PossibleTaker, takersOf } from './service-takers.js';
 
-/** The part of a record that says whether the member does its job. Older coordinators send no marks. */
-export interface Duty extends Pick<MemberRecord, 'status'>, Partial<Pick<MemberRecord, 'marks'>> {
+/** The part of a record that says whether the member does its job. */
+export interface Duty extends Pick<MemberRecord, 'status'> {
+  readonly marks: readonly MemberMark[];
   readonly failing?: { readonly isTotal: boolean } | undefined;
 }
 
@@ -12,7 +13,7 @@ export type ServiceMember = Duty &
   Pick<PossibleTaker, 'httpUrl' | 'tags' | 'addressTakenBy'>;
 
 /** The condition of a member by itself. `up`: it does its job, even if badly. `down`: it has failed. `off`: it is out of service by intent. */
-export function conditionOf({ status, marks = [], failing }: Duty): 'up' | 'down' | 'off' {
+export function conditionOf({ status, marks, failing }: Duty): 'up' | 'down' | 'off' {
   if (status === 'LEAVING' || status === 'LEFT') return 'off';
   if (status === 'DOWN' || status === 'SUSPECT' || marks.includes('damped')) return 'down';
   if (marks.length > 0) return 'off';
@@ -34,7 +35,7 @@ export const noRoles = (): RoleCounts => ({ well: 0, weak: 0, faulty: 0, failed:
 
 /** The role of a member by itself. `rolesOf` adds what follows from who takes the requests. */
 export function roleOf(member: ServiceMember): Role {
-  const { status, marks = [], failing, isReplaced } = member;
+  const { status, marks, failing, isReplaced } = member;
   const condition = conditionOf(member);
   // An operator who takes a member out of service expects nothing of it, whatever becomes of its process.
   if (condition === 'off' || isReplaced === true || marks.some((mark) => mark !== 'damped')) return 'excused';
@@ -55,7 +56,7 @@ export function rolesOf(members: readonly ServiceMember[], takers = takersOf(mem
 
 /** An operator's mark excuses no running member that callers fall back on. */
 function roleOfTaker(member: ServiceMember): Role {
-  const { status, marks = [] } = member;
+  const { status, marks } = member;
   if (status === 'LEAVING' || status === 'SUSPECT') return roleOf(member);
   if (marks.includes('damped')) return canAnswer(member) ? 'faulty' : 'failed';
   return roleOf({ ...member, marks: [] });

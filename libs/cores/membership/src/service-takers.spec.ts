@@ -9,6 +9,7 @@ const member = (nodeId: string, more: Partial<ServiceMember> = {}): ServiceMembe
   nodeId,
   service: 'shop',
   status: 'HEALTHY',
+  marks: [],
   httpUrl: 'http://10.0.0.1:80',
   ...more,
 });

@@ -7,9 +7,9 @@
  */
 import type { Brake, MemberMark, MemberRecord, MemberStatus } from '@muster/contracts';
 
-/** The fields of a member that decide whether it takes requests. Older coordinators send no marks. */
+/** The fields of a member that decide whether it takes requests. */
 export interface Standing extends Pick<MemberRecord, 'status'> {
-  readonly marks?: readonly MemberMark[] | undefined;
+  readonly marks: readonly MemberMark[];
   readonly failing?: { readonly isOut: boolean; readonly isTotal?: boolean } | undefined;
   readonly addressTakenBy?: string | undefined;
   readonly excluded?: object | undefined;
@@ -93,7 +93,7 @@ function protocolOf({ httpUrl, tags }: PossibleTaker): 'http' | 'rpc' | 'none' {
  * `isBraked`: a brake protects it from being declared dead.
  */
 export function tierOf(member: Standing, isBraked = false): Exclude<Tier, 'ejected'> | null {
-  const { status, marks = NO_MARKS, failing } = member;
+  const { status, marks, failing } = member;
   if (member.excluded !== undefined || hasLostAddress(member)) return null;
   switch (status) {
     case 'HEALTHY':
@@ -110,8 +110,6 @@ export function tierOf(member: Standing, isBraked = false): Exclude<Tier, 'eject
       return null;
   }
 }
-
-const NO_MARKS: readonly MemberMark[] = [];
 
 /** The status counts too, because an older gateway that keeps the members leaves the field on one that has recovered. */
 const hasLostAddress = ({ status, addressTakenBy }: Standing): boolean =>

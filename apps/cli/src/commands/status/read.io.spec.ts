@@ -14,6 +14,7 @@ const member = (nodeId: string, status: string): object => ({
   status,
   service: 'node',
   zone: 'zone-a',
+  marks: [],
   ...reasonFields({ kind: 'text', text: 'the probe was refused' }),
   healthScore: 97.4,
   phiScore: 0.31,

@@ -16,7 +16,7 @@ export const REQUEST = {
   fetch: 6,
   commit: 7,
   release: 8,
-  /** With `group`, the answer lists the labels of its members. Brokers before release 2.0 answer without them. */
+  /** With `group`, the answer lists the labels of its members. */
   ping: 9,
   end: 10,
 } as const;
