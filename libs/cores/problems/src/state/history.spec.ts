@@ -25,3 +25,15 @@ test("a server's fault is kept for the closing and the history, though more memb
   });
   expect(recordFinding(stored, dropped, 20_000)).toBe(stored);
 });
+
+test('the figures of an outage replace those before it, and outlast those of its recovery', () => {
+  const at = (percent: number, more: Partial<Finding> = {}): Finding =>
+    finding('It returns 500', {
+      failedShare: percent / 100,
+      impact: `${percent}% fail`,
+      reason: `${percent}`,
+      ...more,
+    });
+  const outage = recordFinding(at(93), at(100, { kind: 'down' }), 10_000);
+  expect(recordFinding(outage, at(95), 20_000)).toMatchObject({ kind: 'failing', impact: '100% fail', reason: '100' });
+});

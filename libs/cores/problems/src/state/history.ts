@@ -10,6 +10,7 @@ import type { Finding, TrackingFields } from '../verdict/verdict.js';
 import { SYMPTOMS_MAX } from '../input/limits.js';
 import { wordAffectedEntries } from '../text/timeline.js';
 import { explainsCrash, findRepair } from '../input/fault.js';
+import type { TrackedProblem } from './conditions.js';
 import { addRoutes, isSameSymptom } from './symptom-ids.js';
 import { addToTimeline, hasEvidence, listNewEntries } from './timeline.js';
 
@@ -36,6 +37,7 @@ export function recordFinding(stored: Problem & TrackingFields, finding: Finding
   const { crashedKeys: _replacedBelow, ...worstForm } = isReplacement ? finding : stored;
   const problem = {
     ...worstForm,
+    ...(comparison === 0 && keepOutageFigures(stored, finding)),
     ...takePodReport(stored, finding, entries),
     ...podFault,
     openedAtUnixMs,
@@ -47,6 +49,15 @@ export function recordFinding(stored: Problem & TrackingFields, finding: Finding
     ...(affected.crashedKeys.length > 0 && { crashedKeys: affected.crashedKeys }),
   };
   return addToTimeline(problem, entries);
+}
+
+/** A service that failed all requests fails a part while it recovers, and those figures must not replace the outage's. */
+function keepOutageFigures(stored: TrackedProblem, finding: Finding): Partial<TrackedProblem> {
+  const { kind, downCount, reason, impact, peakVolume } = stored;
+  const isRecovering = kind === 'down' && downCount === undefined && finding.kind === 'failing';
+  return isRecovering && !isOtherFault(stored, finding)
+    ? { reason, ...(impact && { impact }), ...(peakVolume && { peakVolume }) }
+    : {};
 }
 
 interface Merge<Item> {
