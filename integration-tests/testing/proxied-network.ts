@@ -25,10 +25,16 @@ export class ProxiedNetwork {
   /** `ports` are those of the gateways. Muster's host takes no other connection from outside than to the proxy. */
   static async open(ports: readonly number[]): Promise<ProxiedNetwork> {
     const network = new ProxiedNetwork();
-    await network.connect();
-    await network.configureProxy(ports);
-    network.shell('muster', 'iptables -A INPUT -i cable -p tcp --dport 8000:8999 -j DROP');
-    network.startProxy();
+    try {
+      await network.connect();
+      await network.configureProxy(ports);
+      network.shell('muster', 'iptables -A INPUT -i cable -p tcp --dport 8000:8999 -j DROP');
+      network.startProxy();
+    } catch (error) {
+      // The processes that hold the namespaces would keep the test from ever ending.
+      await network.close();
+      throw error;
+    }
     return network;
   }
 
