@@ -119,7 +119,7 @@ export class MembershipView {
       this.members.delete(nodeId);
       changes.push({ kind: 'status', atUnixMs: nowUnixMs, nodeId, from, to: 'REMOVED', reason: FORGOTTEN });
     }
-    const brakes = this.applyBrakes(status.brakes ?? [], nowUnixMs);
+    const brakes = this.applyBrakes(status.brakes, nowUnixMs);
     if (this.hasSnapshot) changes.push(...brakes);
     this.hasSnapshot = true;
     return changes.toSorted((a, b) => a.atUnixMs - b.atUnixMs);

@@ -54,7 +54,7 @@ export async function runStatus(context: CliContext, options: ClusterOptions): P
     terminal.print(
       `  ${dim('access'.padEnd(9))}${yellow('open: anyone who can reach the cluster can change members')}  ${dim('docs/operating/security.md says how to close it')}`,
     );
-  for (const brake of status.brakes ?? []) {
+  for (const brake of status.brakes) {
     terminal.print(
       `  ${dim('brake'.padEnd(9))}${yellow(brakeTitle(brake))} Since ${formatClock(brake.sinceUnixMs)} none of them is marked down for missing heartbeats alone.`,
     );
