@@ -133,13 +133,14 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
     expect(await page.getByRole('link', { name: 'customer-0.' }).getAttribute('href')).toContain('/dependency?');
   });
 
-  test('open and closed problems are listed, and an open one can be muted', async () => {
+  test('open and closed problems are listed, and an open one offers each kind of silence', async () => {
     const { page, complaints } = await open(browser, `${gateway.url}/ui/problems`);
     await page.getByRole('heading', { name: '2 problems are open.' }).waitFor();
     expect(await page.getByRole('link', { name: 'resolved after 4 min' }).count()).toBe(2);
     await page.getByRole('link', { name: 'ledger is slow' }).click();
     await page.getByRole('button', { name: 'Mute…' }).waitFor();
-    expect(complaints).toEqual([]);
+    const offered = await page.getByRole('button', { name: '…' }).allInnerTexts();
+    expect([offered, complaints]).toEqual([['Acknowledge…', 'This is expected…', 'Maintenance…', 'Mute…'], []]);
   });
 
   test('an unknown cause says so, and only a log with records is offered', async () => {
