@@ -234,6 +234,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   const {
     count,
     failed,
+    unknown,
     status,
     redirected,
     refused,
@@ -257,6 +258,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   } = json;
   if (!isWhole(count, 0, Infinity)) return null;
   if (!isWhole(failed, 0, Infinity)) return null;
+  if (unknown !== undefined && !isWhole(unknown, 0, Infinity)) return null;
   if (status !== undefined && !isWhole(status, 100, 999)) return null;
   if (redirected !== undefined && !isWhole(redirected, 0, Infinity)) return null;
   if (refused !== undefined && !isWhole(refused, 0, Infinity)) return null;
@@ -292,6 +294,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (peersRead === null) return null;
   if (isEjected !== undefined && !(typeof isEjected === 'boolean')) return null;
   const result: NonNullable<Beat['results']> = { count, failed };
+  if (unknown !== undefined) result.unknown = unknown;
   if (status !== undefined) result.status = status;
   if (redirected !== undefined) result.redirected = redirected;
   if (refused !== undefined) result.refused = refused;
@@ -858,12 +861,14 @@ function readBusiest(json: unknown): NonNullable<NonNullable<NonNullable<Beat['r
 
 function readDurationsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['durations']>[number] | null {
   if (!isFields(json)) return null;
-  const { of, ms, from, n, failed, retried, redirected, refused, status, clients, untimed, busyMs, uses } = json;
+  const { of, ms, from, n, failed, unknown, retried, redirected, refused, status, clients, untimed, busyMs, uses } =
+    json;
   if (!isText(of, 1, 280)) return null;
   if (!isNumber(ms, 0, Infinity)) return null;
   if (!isWhole(from, 0, 47)) return null;
   if (!isText(n, 0, 576)) return null;
   if (failed !== undefined && !isWhole(failed, 0, Infinity)) return null;
+  if (unknown !== undefined && !isWhole(unknown, 0, Infinity)) return null;
   if (retried !== undefined && !isWhole(retried, 0, Infinity)) return null;
   if (redirected !== undefined && !isWhole(redirected, 0, Infinity)) return null;
   if (refused !== undefined && !isWhole(refused, 0, Infinity)) return null;
@@ -875,6 +880,7 @@ function readDurationsItem(json: unknown): NonNullable<NonNullable<Beat['results
   if (usesRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['durations']>[number] = { of, ms, from, n };
   if (failed !== undefined) result.failed = failed;
+  if (unknown !== undefined) result.unknown = unknown;
   if (retried !== undefined) result.retried = retried;
   if (redirected !== undefined) result.redirected = redirected;
   if (refused !== undefined) result.refused = refused;
@@ -942,14 +948,16 @@ function readHurtItem(json: unknown): NonNullable<NonNullable<Beat['results']>['
 
 function readRoutesItem(json: unknown): NonNullable<NonNullable<Beat['results']>['routes']>[number] | null {
   if (!isFields(json)) return null;
-  const { route, n, total, isStuck, failures } = json;
+  const { route, n, unknown, total, isStuck, failures } = json;
   if (!isText(route, 1, 200)) return null;
   if (!isWhole(n, 0, Infinity)) return null;
+  if (unknown !== undefined && !isWhole(unknown, 0, Infinity)) return null;
   if (total !== undefined && !isWhole(total, 0, Infinity)) return null;
   if (isStuck !== undefined && !(typeof isStuck === 'boolean')) return null;
   const failuresRead = readFailures(failures);
   if (failuresRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['routes']>[number] = { route, n, failures: failuresRead };
+  if (unknown !== undefined) result.unknown = unknown;
   if (total !== undefined) result.total = total;
   if (isStuck !== undefined) result.isStuck = isStuck;
   return result;

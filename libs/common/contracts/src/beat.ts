@@ -106,6 +106,8 @@ const httpStatus = z.int().min(100).max(999);
 export const resultsSchema = z.object({
   count,
   failed: count,
+  /** The part of `count` whose outcome was not seen. It has neither succeeded nor failed. Absent: none. */
+  unknown: count.optional(),
   /** The most common HTTP status of recent failures. Absent if they were not HTTP responses. */
   status: httpStatus.optional(),
   /** The part of `count` that was answered with 3xx other than 304. Absent: none. */

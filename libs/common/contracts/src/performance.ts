@@ -10,6 +10,8 @@ const durationMs = amount.nullable();
 export const workFiguresSchema = z.object({
   count: amount,
   failed: amount,
+  /** The part of `count` whose outcome was not seen. It has neither succeeded nor failed. Absent: none. */
+  unknown: amount.optional(),
   /** Answered with 3xx other than 304. Absent: none. */
   redirected: amount.optional(),
   /** The same for 4xx. */
@@ -121,7 +123,8 @@ export const performanceSchema = z.object({
     poolMs: line,
     eventLoopMs: line,
     otherMs: line,
-    /** These four are absent if they would be 0 throughout. */
+    /** These five are absent if they would be 0 throughout. */
+    unknownShare: line.optional(),
     redirectedShare: line.optional(),
     refusedShare: line.optional(),
     /** The most work or calls that had been under way for over 3 s at one time, and the age of the oldest. */

@@ -212,6 +212,8 @@ export const routeReportSchema = z.object({
   route: z.string().min(1).max(ROUTE_LENGTH_MAX),
   /** Requests that ended in the window, failed ones included. */
   n: count,
+  /** The part of `n` whose outcome was not seen. Absent: none. */
+  unknown: count.optional(),
   /** Its failures since the process started. */
   total: count.optional(),
   /** A handler or job gets nothing done, however few its failures are. Absent: false. */
@@ -272,6 +274,8 @@ export const histogramSchema = z.object({
   n: z.string().max(12 * BUCKETS.count),
   /** Those that failed. Absent: none. */
   failed: count.optional(),
+  /** Only for work: those whose outcome was not seen. They have neither succeeded nor failed. Absent: none. */
+  unknown: count.optional(),
   /** Only for calls: those of `failed` that their work has repeated until one succeeded. Absent: none, or not known. */
   retried: count.optional(),
   /** Requests that were answered with 3xx other than 304. Absent: none. */

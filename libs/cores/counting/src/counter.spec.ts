@@ -36,8 +36,7 @@ class Process {
     use.failure = callFailure;
     target.add(this.nowMs, ms, callFailure);
     counter.flows.addSent('orders', 1, work, this.nowMs);
-    if (failure === undefined) counter.routes.succeeded(route, this.nowMs, work);
-    else counter.routes.failed(route, this.nowMs, work, failure);
+    counter.routes.count(route, this.nowMs, work, failure ? { is: 'failed', failure } : { is: 'succeeded' });
     const calls = selectReports(targets.listReportable(this.nowMs).map((listed) => listed.report(this.nowMs)));
     const observed = {
       routes: counter.routes.report(this.nowMs),

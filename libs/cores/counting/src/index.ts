@@ -33,6 +33,7 @@ export type { Sight } from './sight.js';
 export { nameUncounted } from './uncounted.js';
 export { type Evidence, findAwaitedTarget, findOrigin, type Origin } from './work/blame.js';
 export { CountedWork } from './work/counted-work.js';
+export { SUCCEEDED, UNKNOWN, type WorkOutcome } from './work/outcome.js';
 export { FAILURE_KEPT_MS, type RouteTable } from './work/route-table.js';
 export { UNCOUNTED_WORK } from './work/uncounted-errors.js';
 export type { Use } from './work/use.js';

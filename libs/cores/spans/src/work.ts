@@ -27,15 +27,19 @@ export class Work {
 
   /** Counts the span of a request in the totals of the member. */
   countInTotals({ kind, status, fault }: WorkSpan): void {
-    this.totals.observe(fault === undefined, kind === 'request' && status >= 500 ? status : undefined);
+    this.totals.observe(
+      fault === undefined ? 'succeeded' : 'failed',
+      kind === 'request' && status >= 500 ? status : undefined,
+    );
     this.statuses.add(status);
   }
 
   /** Counts work that has ended no span. It has no duration, because nobody knows when it began. */
   countUnfinished(name: string, code: string, nowMs: number): void {
-    if (!name.startsWith('handler ')) this.totals.observe(false);
+    if (!name.startsWith('handler ')) this.totals.observe('failed');
     const work = Object.assign(new CountedWork(nowMs), { isTimed: false });
-    this.counter.routes.failed(name, nowMs, work, { class: code === 'hung' ? 'timeout' : 'other', code });
+    const failure = { class: code === 'hung' ? 'timeout' : 'other', code } as const;
+    this.counter.routes.count(name, nowMs, work, { is: 'failed', failure });
   }
 
   count(span: Span, { name, status, fault, isOpenEnded, topic }: WorkSpan, below: Below, nowMs: number): void {
@@ -58,10 +62,11 @@ export class Work {
     const { error } = below;
     if (fault !== undefined) {
       const failure = { class: error?.class ?? fault.class, code: fault.code ?? error?.code ?? error?.name ?? 'Error' };
-      return routes.failed(name, nowMs, work, { ...failure, error }, this.gatherEvidence(error, below.calls, nowMs));
+      const evidence = this.gatherEvidence(error, below.calls, nowMs);
+      return routes.count(name, nowMs, work, { is: 'failed', failure: { ...failure, error }, evidence });
     }
     if (error !== undefined) this.counter.errors.addError({ source: 'thrown', error }, work, nowMs);
-    routes.succeeded(name, nowMs, work, status);
+    routes.count(name, nowMs, work, { is: 'succeeded', status });
   }
 
   /** Counts a write, or the error of a call. The counts show a loss even if the work catches that error. */

@@ -43,6 +43,8 @@ export class Histogram {
   isChanged = false;
   count = 0;
   slowCount = 0;
+  /** Counts the work whose outcome is not known. */
+  unknown = 0;
   sumMs = 0;
   busyMs = 0;
   /** Counts the work since the last report of usage, and the time for which that work has run its own code. */
@@ -114,7 +116,7 @@ export class Histogram {
   }
 
   encode(of: string): Encoded {
-    const { counts, failed, retried, untimed, busyMs, uses, statuses, served } = this;
+    const { counts, failed, unknown, retried, untimed, busyMs, uses, statuses, served } = this;
     const from = Math.max(0, counts.findIndex(Boolean));
     this.isChanged = false;
     return {
@@ -123,6 +125,7 @@ export class Histogram {
       from,
       n: counts.slice(from, counts.findLastIndex(Boolean) + 1).join(),
       ...(failed > 0 && { failed }),
+      ...(unknown > 0 && { unknown }),
       ...(retried > 0 && { retried }),
       ...(statuses.count > 0 && { ...statuses.totals(), status: statuses.leading }),
       ...(served && { clients: served.count }),

@@ -18,6 +18,7 @@ interface Bucket {
   readonly second: number;
   count: number;
   failed: number;
+  unknown: number;
   sumMs: number;
   /** Counts each kind of failure. Only the first error of a kind is redacted, so that a storm of failures costs little. */
   kinds?: Map<string, { count: number; readonly described: Described }>;
@@ -36,6 +37,8 @@ export class ResultWindow {
   streak = 0;
   private readonly buckets: Bucket[] = [];
   private newest: Bucket | undefined;
+  /** True if an outcome has been unknown since the latest failure, so that the next failure is not known to be in a row. */
+  private isInterrupted = false;
   private streakAtMs = 0;
   private failedAtMs = 0;
   private latestFailure: Described | null = null;
@@ -54,6 +57,20 @@ export class ResultWindow {
     bucket.sumMs += Math.max(0, durationMs);
     if (failure === undefined) this.streak = 0;
     else this.addFailure(bucket, failure, nowMs);
+  }
+
+  /** Adds a result that is not known. It neither ends a streak of failures nor lets that streak grow. */
+  addUnknown(nowMs: number, durationMs: number): void {
+    const bucket = this.findOrAddBucket(Math.floor(nowMs / 1000));
+    this.usedAtMs = nowMs;
+    bucket.count += 1;
+    bucket.unknown += 1;
+    bucket.sumMs += Math.max(0, durationMs);
+    this.isInterrupted = true;
+  }
+
+  countUnknownAt(nowMs: number): number {
+    return this.listRecent(nowMs).reduce((sum, { unknown }) => sum + unknown, 0);
   }
 
   figures(nowMs: number): WindowFigures {
@@ -80,6 +97,8 @@ export class ResultWindow {
   }
 
   private addFailure(bucket: Bucket, failure: Failure, nowMs: number): void {
+    if (this.isInterrupted) this.streak = 0;
+    this.isInterrupted = false;
     if (this.streak++ === 0) this.streakAtMs = nowMs;
     this.failedAtMs = nowMs;
     this.failedTotal += 1;
@@ -102,7 +121,7 @@ export class ResultWindow {
   private findOrAddBucket(second: number): Bucket {
     const { newest } = this;
     if (newest !== undefined && newest.second >= second) return newest;
-    const bucket = { second, count: 0, failed: 0, sumMs: 0 };
+    const bucket = { second, count: 0, failed: 0, unknown: 0, sumMs: 0 };
     if (this.buckets.push(bucket) > SECONDS) this.buckets.shift();
     return (this.newest = bucket);
   }

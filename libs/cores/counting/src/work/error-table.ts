@@ -96,6 +96,11 @@ export class ErrorTable {
     work.lostAtMs = nowMs;
   }
 
+  /** Drops the errors of work whose outcome is not known, because the counts tell of work that has ended well. */
+  addUnknownWork(work: CountedWork, nowMs: number): void {
+    this.takeErrorsOf(work, nowMs);
+  }
+
   /** True just after an error that belongs to no work. Without a context, only this shows that a send follows an error. */
   hasJustMetError(nowMs: number): boolean {
     return nowMs - this.unownedAtMs <= JUST_BEFORE_MS;

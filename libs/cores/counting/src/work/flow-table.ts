@@ -47,19 +47,23 @@ export class FlowTable {
     else this.addOutput(work.name ?? '', topic, records);
   }
 
+  /** Counts the records that work has sent, when that work ends. */
+  addSentBy(name: string, work: CountedWork): void {
+    if (work.sent === undefined || !this.sight.usesKafka()) return;
+    for (const [topic, records] of work.sent) this.addOutput(name, topic, records, isRecordWithError(work));
+    work.sent = undefined;
+  }
+
   addWork(name: string, work: CountedWork, hasEndedWell: boolean): void {
     if (!this.sight.usesKafka()) return;
-    const hasError = isRecordWithError(work);
-    if (work.sent !== undefined)
-      for (const [topic, records] of work.sent) this.addOutput(name, topic, records, hasError);
-    work.sent = undefined;
+    this.addSentBy(name, work);
     if (!hasEndedWell && work.topic === undefined) return;
     let input = this.inputs.get(name);
     if (input === undefined && this.inputs.size >= COUNTED_MAX) return;
     if (input === undefined) this.inputs.set(name, (input = { n: 0, failed: 0, withError: 0, topic: work.topic }));
     if (hasEndedWell) input.n += work.records;
     else input.failed += work.records;
-    if (hasError) input.withError += work.records;
+    if (isRecordWithError(work)) input.withError += work.records;
   }
 
   /** Ends the interval if it is due, and returns its counts. `show` gives the name under which a route may leave. */

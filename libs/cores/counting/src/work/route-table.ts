@@ -18,6 +18,7 @@ import { AnswerTimes, type IdleMeter, isJob, type TaskVerdict } from './answer-t
 import { type Evidence, findOrigin, linkFailure } from './blame.js';
 import type { CountedWork } from './counted-work.js';
 import type { FlowTable } from './flow-table.js';
+import type { WorkOutcome } from './outcome.js';
 import { Quotation } from './quotation.js';
 
 const ROUTES_MAX = 256;
@@ -100,54 +101,22 @@ export class RouteTable {
     return this.routes.has(name);
   }
 
-  /** Counts work that has ended without a failure. Without `work`, it only ends the route's streak of failures. */
-  succeeded(name: string, nowMs: number, work?: CountedWork, status = 200): void {
-    const route = this.findOrAdd(name);
-    route.results.add(nowMs, nowMs - (work?.startedMs ?? nowMs));
-    if (work === undefined) return;
-    const { sight, errors, flows } = this.parts;
+  /** Counts work that has ended. */
+  count(name: string, nowMs: number, work: CountedWork, outcome: WorkOutcome): void {
     work.name = name;
-    route.durations.addWork(work, nowMs, false, sight.hasContext());
-    route.durations.statuses.add(status);
-    const outcome = classifyAnswer(status);
-    if (outcome !== undefined) this.hurt.add(name, outcome, work.client);
-    if (outcome !== 'refused' && work.client !== undefined) route.durations.addServed(work.client, nowMs);
-    errors.addWork(route.errors, work, status, nowMs);
-    flows.addWork(name, work, status < 400);
-    route.newestSuccessMs = Math.max(route.newestSuccessMs, work.startedMs);
-    for (const { target, failure, hasRecovered, retriedCount, unfinished } of work.uses) {
-      if (failure !== undefined && !hasRecovered) (route.survivedAtMs ??= new WeakMap()).set(target, nowMs);
-      if (retriedCount > 0) target.durations?.addRetried(retriedCount);
-      // Work without a known client counts as a client of its own.
-      if (unfinished?.isWrite && outcome !== 'refused')
-        this.hurt.add(target.url, UNWRITTEN, work.client ?? deriveClientKey(String(work.startedMs)));
+    switch (outcome.is) {
+      case 'succeeded':
+        return this.countSuccess(name, nowMs, work, outcome.status ?? 200);
+      case 'failed':
+        return this.countFailure(name, nowMs, work, outcome.failure, outcome.evidence ?? {});
+      case 'unknown':
+        return this.countUnknown(name, nowMs, work);
     }
   }
 
-  /** Counts work that has failed, and links the failure to the call that is to blame, if there is one. */
-  failed(name: string, nowMs: number, work: CountedWork, failure: Failure, evidence: Evidence = {}): void {
-    const { sight, errors, flows } = this.parts;
-    const route = this.findOrAdd(name);
-    // Only a timeout keeps its duration, because work that fails at once would make the route look quick.
-    if (failure.class !== 'timeout') work.isTimed = false;
-    work.name = name;
-    route.durations.addWork(work, nowMs, true, sight.hasContext());
-    this.hurt.add(name, 'failed', work.client);
-    errors.addFailedWork(work, failure.error, nowMs);
-    flows.addWork(name, work, false);
-
-    const isOptional = (target: CountedTarget): boolean =>
-      nowMs - (route.survivedAtMs?.get(target) ?? -Infinity) < OPTIONAL_MS;
-    const origin = findOrigin(work, failure, evidence, isOptional, nowMs);
-    if (origin?.failure.class === 'auth' || origin?.failure.class === 'overload') origin.target.refusals.confirm();
-    route.blamedTarget = origin?.target;
-    route.quotation ??= new Quotation(sight.errors);
-    route.quotation.add(failure, origin ? undefined : evidence.findHandled?.(), nowMs);
-    // An empty `via` says that no call was at fault, which only a shell with a context can know.
-    const counted = origin
-      ? linkFailure(failure, origin, evidence)
-      : { ...failure, via: sight.hasContext() ? '' : undefined };
-    route.results.add(nowMs, nowMs - work.startedMs, counted);
+  /** Ends the route's streak of failures, when there is a sign that it works but no work to count under its name. */
+  endStreak(name: string, nowMs: number): void {
+    this.findOrAdd(name).results.add(nowMs, 0);
   }
 
   /** Counts the client of a request that was answered with 404 and belongs to no route. */
@@ -229,6 +198,63 @@ export class RouteTable {
     return [...byName.values()].slice(0, FAILING_ROUTES_MAX);
   }
 
+  private countSuccess(name: string, nowMs: number, work: CountedWork, status: number): void {
+    const route = this.findOrAdd(name);
+    route.results.add(nowMs, nowMs - work.startedMs);
+    const { sight, errors, flows } = this.parts;
+    route.durations.addWork(work, nowMs, false, sight.hasContext());
+    route.durations.statuses.add(status);
+    const outcome = classifyAnswer(status);
+    if (outcome !== undefined) this.hurt.add(name, outcome, work.client);
+    if (outcome !== 'refused' && work.client !== undefined) route.durations.addServed(work.client, nowMs);
+    errors.addWork(route.errors, work, status, nowMs);
+    flows.addWork(name, work, status < 400);
+    route.newestSuccessMs = Math.max(route.newestSuccessMs, work.startedMs);
+    for (const { target, failure, hasRecovered, retriedCount, unfinished } of work.uses) {
+      if (failure !== undefined && !hasRecovered) (route.survivedAtMs ??= new WeakMap()).set(target, nowMs);
+      if (retriedCount > 0) target.durations?.addRetried(retriedCount);
+      // Work without a known client counts as a client of its own.
+      if (unfinished?.isWrite && outcome !== 'refused')
+        this.hurt.add(target.url, UNWRITTEN, work.client ?? deriveClientKey(String(work.startedMs)));
+    }
+  }
+
+  /** Links the failure to the call that is to blame, if there is one. */
+  private countFailure(name: string, nowMs: number, work: CountedWork, failure: Failure, evidence: Evidence): void {
+    const { sight, errors, flows } = this.parts;
+    const route = this.findOrAdd(name);
+    // Only a timeout keeps its duration, because work that fails at once would make the route look quick.
+    if (failure.class !== 'timeout') work.isTimed = false;
+    route.durations.addWork(work, nowMs, true, sight.hasContext());
+    this.hurt.add(name, 'failed', work.client);
+    errors.addFailedWork(work, failure.error, nowMs);
+    flows.addWork(name, work, false);
+
+    const isOptional = (target: CountedTarget): boolean =>
+      nowMs - (route.survivedAtMs?.get(target) ?? -Infinity) < OPTIONAL_MS;
+    const origin = findOrigin(work, failure, evidence, isOptional, nowMs);
+    if (origin?.failure.class === 'auth' || origin?.failure.class === 'overload') origin.target.refusals.confirm();
+    route.blamedTarget = origin?.target;
+    route.quotation ??= new Quotation(sight.errors);
+    route.quotation.add(failure, origin ? undefined : evidence.findHandled?.(), nowMs);
+    // An empty `via` says that no call was at fault, which only a shell with a context can know.
+    const counted = origin
+      ? linkFailure(failure, origin, evidence)
+      : { ...failure, via: sight.hasContext() ? '' : undefined };
+    route.results.add(nowMs, nowMs - work.startedMs, counted);
+  }
+
+  /** Such work teaches nothing but its duration: it excuses no target, and is no input that owes an output. */
+  private countUnknown(name: string, nowMs: number, work: CountedWork): void {
+    const { sight, errors, flows } = this.parts;
+    const route = this.findOrAdd(name);
+    route.results.addUnknown(nowMs, nowMs - work.startedMs);
+    route.durations.addWork(work, nowMs, false, sight.hasContext());
+    route.durations.unknown += 1;
+    errors.addUnknownWork(work, nowMs);
+    flows.addSentBy(name, work);
+  }
+
   private findAnswerTimes(name: string): AnswerTimes {
     return this.routes.get(name)?.answerTimes ?? new AnswerTimes(name);
   }
@@ -270,6 +296,7 @@ function reportRoute(name: string, route: Route, nowMs: number): FailingRoute | 
   const { results, stuckAtMs, blamedTarget, quotation } = route;
   if (results.failedTotal === 0) return undefined;
   const { n, failures } = results.figures(nowMs);
+  const unknown = results.countUnknownAt(nowMs);
   if (failures === undefined) return undefined;
   const isStuck = stuckAtMs === nowMs || keepsFailing(name, failures);
   if (isStuck && blamedTarget !== undefined) blamedTarget.usedAtMs = nowMs;
@@ -277,6 +304,7 @@ function reportRoute(name: string, route: Route, nowMs: number): FailingRoute | 
   return {
     route: name,
     n,
+    ...(unknown > 0 && { unknown }),
     total: results.failedTotal,
     ...(isStuck && { isStuck }),
     failures: quotation?.addTo(failures) ?? failures,

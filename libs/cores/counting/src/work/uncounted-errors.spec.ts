@@ -52,7 +52,7 @@ test('warnings, the errors of calls, errors inside work, and errors beside a fai
 test('a timer that a refused request has started counts like any other, once that request is long over', () => {
   const logAfter = (afterMs: number) => (counter: Counter, nowMs: number) => {
     const work = new CountedWork(nowMs - afterMs);
-    counter.routes.succeeded('GET /list', nowMs - afterMs, work, 422);
+    counter.routes.count('GET /list', nowMs - afterMs, work, { is: 'succeeded', status: 422 });
     work.end();
     counter.errors.addError(LOGGED, work, nowMs);
   };
@@ -69,8 +69,12 @@ describe.each(['failed', 'refused'])('beside work that has %s', (end) => {
     const counts = play((counter, nowMs) => {
       const [work, name] = [new CountedWork(nowMs - 1), 'handler Rooms.find'];
       counter.errors.addError({ source: 'thrown', error: counted }, work, nowMs);
-      if (end === 'failed') counter.routes.failed(name, nowMs, work, { class: 'bug', code: '500', error: counted });
-      else counter.routes.succeeded(name, nowMs, work, 400);
+      if (end === 'failed')
+        counter.routes.count(name, nowMs, work, {
+          is: 'failed',
+          failure: { class: 'bug', code: '500', error: counted },
+        });
+      else counter.routes.count(name, nowMs, work, { is: 'succeeded', status: 400 });
       log(LOGGED)(counter, nowMs);
     });
     return counts.flatMap(({ errors = [] }) => errors);

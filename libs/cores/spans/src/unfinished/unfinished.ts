@@ -37,7 +37,7 @@ export class Unfinished {
     const { lastLoss } = this;
     if (lastLoss === undefined || lastLoss.endedCount < RECOVERY.count || nowMs - lastLoss.atMs < RECOVERY.ms) return;
     // No request succeeds under this name, so nothing else would end its streak of failures.
-    this.routes.succeeded(UNFINISHED_REQUESTS, nowMs);
+    this.routes.endStreak(UNFINISHED_REQUESTS, nowMs);
     this.lastLoss = undefined;
   }
 

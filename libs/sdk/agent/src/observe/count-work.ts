@@ -9,13 +9,13 @@ import type { Work } from './work.js';
 
 export function countSuccess(routes: RouteTable, name: string, nowMs: number, work: Work, status?: number): void {
   work.measure(nowMs);
-  routes.succeeded(name, nowMs, work, status);
+  routes.count(name, nowMs, work, { is: 'succeeded', status });
 }
 
 export function countFailure(routes: RouteTable, name: string, nowMs: number, work: Work, given: Failure): void {
   const failure = withFileError(given, work);
   work.measure(nowMs);
-  routes.failed(name, nowMs, work, failure, gatherEvidence(work, failure, nowMs));
+  routes.count(name, nowMs, work, { is: 'failed', failure, evidence: gatherEvidence(work, failure, nowMs) });
 }
 
 /** Returns the URL of the target on which a health check has failed. A check is work too, but is not counted. */

@@ -134,7 +134,7 @@ export class Tasks {
     ofTransport?.drop();
     // A handled message ends the transport's own streak of failures, such as that of messages without a handler.
     if (ofTransport && this.routes.isFailing(ofTransport.rule.name))
-      this.routes.succeeded(ofTransport.rule.name, this.nowMs());
+      this.routes.endStreak(ofTransport.rule.name, this.nowMs());
     const rule = isWatched ? { ...given, isWatched } : given;
     const task = new Task(rule, new Work(this.nowMs()), this.begunCount++, this.end, this.refuse);
     task.work.name = given.name;
@@ -156,7 +156,7 @@ export class Tasks {
     const loss = { name, failure, isBrokerAway, sinceMs: this.nowMs() };
     if (this.losses.size < LOSSES_MAX) this.losses.add(loss);
     return () => {
-      if (this.losses.delete(loss) && this.routes.isFailing(name)) this.routes.succeeded(name, this.nowMs());
+      if (this.losses.delete(loss) && this.routes.isFailing(name)) this.routes.endStreak(name, this.nowMs());
     };
   }
 
@@ -220,7 +220,7 @@ export class Tasks {
     if (isOpenEnded) work.isTimed = false;
     removePlaced(this.open, task);
     if (rule.isWatched && !rule.isNested) this.watchedCount -= 1;
-    if (rule.isInTotals && failure !== null) this.totals?.observe(failure === undefined);
+    if (rule.isInTotals && failure !== null) this.totals?.observe(failure === undefined ? 'succeeded' : 'failed');
     if (failure === undefined) {
       this.routes.answered(rule.name, nowMs - work.startedMs);
       countSuccess(this.routes, rule.name, nowMs, work, status);

@@ -61,7 +61,7 @@ export class OperationCounter {
       const failure = operation.failure ?? this.judgeUnfailed(operation);
       work.errors = operation === firstOfWell || !isWell(operation) ? errors?.slice() : undefined;
       work.isTimed = isTimed;
-      this.totals.observe(failure === undefined);
+      this.totals.observe(failure === undefined ? 'succeeded' : 'failed');
       if (failure !== undefined) countFailure(this.routes, name, nowMs, work, failure);
       else {
         if (refusal === undefined) this.routes.answered(name, nowMs - work.startedMs, work);

@@ -120,10 +120,10 @@ export class Requests {
   }
 
   countMessage(ok: boolean, handler?: string, error?: unknown): void {
-    this.totals.observe(ok);
+    this.totals.observe(ok ? 'succeeded' : 'failed');
     if (handler === undefined) return;
     const [name, nowMs] = [`handler ${handler}`, this.nowMs()];
-    if (ok) this.routes.succeeded(name, nowMs);
+    if (ok) this.routes.endStreak(name, nowMs);
     else countFailure(this.routes, name, nowMs, new Work(nowMs), thrownFailure(error));
   }
 
@@ -271,7 +271,7 @@ export class Requests {
     if (ended.some(({ refusal }) => refusal && LOGIN_REFUSED.has(refusal.status))) excuseRefusals(work);
     this.operations.count(ended, work);
     // The request has reached its operations, so it ends the streak of those that have failed under the shared route.
-    if (ended.every(({ name }) => name !== route)) this.routes.succeeded(route, this.nowMs());
+    if (ended.every(({ name }) => name !== route)) this.routes.endStreak(route, this.nowMs());
     this.endUnroutedStreak(exchange, route, this.nowMs());
     return true;
   }
@@ -279,7 +279,7 @@ export class Requests {
   private succeeded(exchange: Exchange, route: string, nowMs: number): void {
     const { work, response, refusal } = exchange;
     const statusCode = refusal !== undefined && response.statusCode < 300 ? refusal.status : response.statusCode;
-    this.totals.observe(true);
+    this.totals.observe('succeeded');
     if (LOGIN_REFUSED.has(statusCode)) excuseRefusals(work);
     this.statuses.add(statusCode);
     noteThrown(exchange.error ?? exchange.refusalError ?? refusal?.error, work, nowMs);
@@ -296,7 +296,7 @@ export class Requests {
   private endUnroutedStreak(exchange: Exchange, route: string, nowMs: number): void {
     if (nowMs - this.unroutedAtMs > FAILURE_KEPT_MS) return;
     const unrouted = unroutedNameOf(exchange);
-    if (unrouted !== route && this.routes.has(unrouted)) this.routes.succeeded(unrouted, nowMs);
+    if (unrouted !== route && this.routes.has(unrouted)) this.routes.endStreak(unrouted, nowMs);
   }
 
   private failed(exchange: Exchange, nowMs: number, failure: Failure): void {
@@ -307,7 +307,7 @@ export class Requests {
         exchange.work,
       );
     const { statusCode } = exchange.response;
-    this.totals.observe(false, isFault(statusCode) ? statusCode : undefined);
+    this.totals.observe('failed', isFault(statusCode) ? statusCode : undefined);
     if (isFault(statusCode)) Exchange.faultAtMs = nowMs;
     if (exchange.pattern === undefined) this.unroutedAtMs = nowMs;
     countFailure(this.routes, routeOf(exchange), nowMs, exchange.work, failure);

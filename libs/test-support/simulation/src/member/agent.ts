@@ -97,11 +97,15 @@ export class Agent {
     this.countCalls(piece, work);
     if (met !== undefined) errors.addError({ ...met, error: met }, work, endMs);
     if (sends !== undefined) flows.addSent(sends, 1, work, endMs);
-    if (plan.isInTotals) this.totals.observe(!plan.failure, plan.failure && (Number(plan.failure.code) || undefined));
-    if (typeof answer !== 'number') return routes.failed(name, endMs, work, plan.failure!);
+    if (plan.isInTotals)
+      this.totals.observe(
+        plan.failure ? 'failed' : 'succeeded',
+        plan.failure && (Number(plan.failure.code) || undefined),
+      );
+    if (typeof answer !== 'number') return routes.count(name, endMs, work, { is: 'failed', failure: plan.failure! });
     this.statuses.add(answer);
     if (answer !== NOT_FOUND || (name !== UNROUTED && (routes.has(name) || !isRequest(name))))
-      return routes.succeeded(name, endMs, work, answer);
+      return routes.count(name, endMs, work, { is: 'succeeded', status: answer });
     this.unmatched += 1;
     routes.unmatched(work, endMs);
   }
