@@ -117,37 +117,107 @@ test(
   TEST_MS,
 );
 
+type Alert = { status: string; labels: Record<string, string>; annotations: Record<string, string> };
+type Group = { groupKey: string; receiver: string; status: string; alerts: Alert[] };
+const AT_ONCE = { group_wait: '0s', group_interval: '1s' };
+
+/** Starts a cluster that sends to a real Alertmanager. `configure` gets the address of the pager behind it. */
+async function startedWithAlertmanager(configure: (pagerUrl: string) => object, env: Record<string, string> = {}) {
+  const [pager, port] = [await Inbox.open(), await freePort()];
+  const folder = mkdtempSync(join(tmpdir(), 'muster-alertmanager-'));
+  opened.push(
+    () => rmSync(folder, { recursive: true }),
+    () => pager.close(),
+  );
+  writeFileSync(join(folder, 'config.yml'), JSON.stringify(configure(pager.url)));
+  const flags = [
+    `--config.file=${folder}/config.yml`,
+    `--storage.path=${folder}`,
+    `--web.listen-address=127.0.0.1:${port}`,
+    '--cluster.listen-address=',
+  ];
+  const alertmanager = Service.run('alertmanager', 'prometheus-alertmanager', flags, {});
+  opened.push(() => alertmanager.stop());
+  const url = `http://127.0.0.1:${port}`;
+  const cluster = await started({ ...HASTY, ...env, MUSTER_NOTIFY_WAIT_MS: '0', MUSTER_NOTIFY_ALERTMANAGER_URL: url });
+  return { cluster, pager };
+}
+
+/** kube-prometheus's default inhibition, and one route for each namespace, as the operator makes it of an AlertmanagerConfig. */
+function configureAsOnKubernetes(url: string): object {
+  const nameReceiver = (namespace: string): string => `${namespace}/alerts/pager`;
+  const namespaces = ['shop', 'finance', 'muster'];
+  const equal = ['namespace', 'alertname'];
+  const routes = namespaces.map((namespace) => ({
+    receiver: nameReceiver(namespace),
+    matchers: [`namespace="${namespace}"`, ...(namespace === 'finance' ? ['team="payroll"'] : [])],
+    continue: true,
+  }));
+  return {
+    route: { receiver: 'null', group_by: ['namespace'], ...AT_ONCE, routes },
+    receivers: [
+      { name: 'null' },
+      ...namespaces.map((name) => ({ name: nameReceiver(name), webhook_configs: [{ url }] })),
+    ],
+    inhibit_rules: [
+      { source_matchers: ['severity = critical'], target_matchers: ['severity =~ warning|info'], equal },
+      { source_matchers: ['severity = warning'], target_matchers: ['severity = info'], equal },
+    ],
+  };
+}
+
+test(
+  'behind the Alertmanager of kube-prometheus, each namespace hears of its own problems, also during the outage of another',
+  async () => {
+    const { cluster, pager } = await startedWithAlertmanager(configureAsOnKubernetes, {
+      MUSTER_NODE_TAGS: 'namespace=muster',
+    });
+    const crowd = await cluster.gather([
+      { nodeId: 'tills-1', service: 'tills', zone: 'zone-a', tags: { namespace: 'shop' } },
+      ...[1, 2].map((at) => ({
+        nodeId: `wages-${at}`,
+        service: 'wages',
+        zone: 'zone-b',
+        tags: { namespace: 'finance', team: 'payroll' },
+      })),
+    ]);
+    const listHeard = (): string[] =>
+      pager.received
+        .map(({ text }) => JSON.parse(text) as Group)
+        .flatMap(({ receiver, alerts }) =>
+          alerts.map(
+            ({ status, labels }) =>
+              `${receiver.split('/')[0]}: ${labels['problem'] ?? labels['alertname']} ${labels['severity']} ${status}`,
+          ),
+        );
+    const untilHeard = (line: string): Promise<unknown> => until(line, () => listHeard().includes(line), 60_000);
+    crowd.send({ kind: 'fail', nodeId: 'tills-1' });
+    await untilHeard('shop: service/tills critical firing');
+    crowd.send({ kind: 'fail', nodeId: 'wages-1' });
+    await untilHeard('finance: service/wages warning firing');
+    for (const { nodeId } of crowd.members) crowd.send({ kind: 'recover', nodeId });
+    await untilHeard('shop: service/tills critical resolved');
+    await untilHeard('finance: service/wages warning resolved');
+    await fetch(`${cluster.group.urls[0]}/cluster/notifications/test`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: '{}',
+    });
+    await untilHeard('muster: MusterTrial warning firing');
+    expect(listHeard().filter((line) => /^shop.*wages|^finance.*tills|^muster: service/.test(line))).toEqual([]);
+  },
+  TEST_MS,
+);
+
 test(
   'the real Alertmanager passes a problem on, replaces it when it worsens, pages for a relapse, and resolves it',
   async () => {
-    const [pager, port] = [await Inbox.open(), await freePort()];
-    const folder = mkdtempSync(join(tmpdir(), 'muster-alertmanager-'));
-    opened.push(
-      () => rmSync(folder, { recursive: true }),
-      () => pager.close(),
-    );
     const shipped = parse(readFileSync(repositoryFile('docker/full/alertmanager.yml'), 'utf8')) as { route: object };
-    const route = { ...shipped.route, receiver: 'pager', group_wait: '0s', group_interval: '1s' };
-    writeFileSync(
-      join(folder, 'config.yml'),
-      JSON.stringify({ route, receivers: [{ name: 'pager', webhook_configs: [{ url: pager.url }] }] }),
-    );
-    const flags = [
-      `--config.file=${folder}/config.yml`,
-      `--storage.path=${folder}`,
-      `--web.listen-address=127.0.0.1:${port}`,
-      '--cluster.listen-address=',
-    ];
-    const alertmanager = Service.run('alertmanager', 'prometheus-alertmanager', flags, {});
-    opened.push(() => alertmanager.stop());
-    const cluster = await started({
-      ...HASTY,
-      MUSTER_NOTIFY_WAIT_MS: '0',
-      MUSTER_NOTIFY_ALERTMANAGER_URL: `http://127.0.0.1:${port}`,
-    });
+    const { cluster, pager } = await startedWithAlertmanager((url) => ({
+      route: { ...shipped.route, receiver: 'pager', ...AT_ONCE },
+      receivers: [{ name: 'pager', webhook_configs: [{ url }] }],
+    }));
     const crowd = await cluster.gather([1, 2].map((at) => ({ nodeId: `web-${at}`, service: 'web', zone: 'zone-a' })));
-    type Alert = { status: string; labels: Record<string, string>; annotations: Record<string, string> };
-    type Group = { groupKey: string; status: string; alerts: Alert[] };
     const groups = (): Group[] => pager.received.map(({ text }) => JSON.parse(text) as Group);
     const paged = (status: string, labels: Record<string, string>): Promise<Alert> =>
       until(`${status} ${JSON.stringify(labels)}`, () =>

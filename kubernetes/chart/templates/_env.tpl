@@ -26,10 +26,12 @@
 {{- if $root.Values.zoneFromNode }}
 - { name: MUSTER_NODE_ZONE_FILE, value: /run/zone/zone }
 {{- end }}
+- name: POD_NAMESPACE
+  valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
 - name: NODE_NAME
   valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
 - name: MUSTER_NODE_TAGS
-  value: host=$(NODE_NAME){{ if include "muster.podNamespaces" $root | splitList "," | has $root.Release.Namespace }},namespace={{ $root.Release.Namespace }}{{ end }}{{ if $root.Values.upgrade.waitForCoordinatorsSeconds }},image={{ include "muster.imageMark" $root }}{{ end }}
+  value: host=$(NODE_NAME),namespace=$(POD_NAMESPACE){{ if $root.Values.upgrade.waitForCoordinatorsSeconds }},image={{ include "muster.imageMark" $root }}{{ end }}
 {{- with $root.Values.probePort }}
 - { name: MUSTER_NODE_PROBE_PORT, value: {{ quote . }} }
 {{- end }}

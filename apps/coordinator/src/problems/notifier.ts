@@ -9,6 +9,7 @@ import {
   isOmittedDue,
   dueNotifications,
   logName,
+  type NotifyOptions,
   ReceiverLog,
   Recipients,
   type Routed,
@@ -27,6 +28,8 @@ export interface NotifierOptions {
   readonly sender: (omittedCount: number) => Sender;
   /** Absent without named receivers. */
   readonly select?: Selection | undefined;
+  /** Only a receiver that routes alerts by their labels is told of owners. */
+  readonly findOwners?: NotifyOptions['findOwners'];
   readonly clock: Timers;
   readonly logger: Logger;
   readonly count: (outcome: 'delivered' | 'failed') => void;
@@ -151,7 +154,7 @@ export class Notifier {
   }
 
   private messageOf(tracker: ProblemTracker, state: ProblemState): Message | null {
-    const { receiver, settings, clock, select } = this.options;
+    const { receiver, settings, clock, select, findOwners } = this.options;
     const { name, needsResend = false, hasOwnReminders, isUnbatched } = receiver;
     const repeatMs = hasOwnReminders ? 0 : settings.repeatMs;
     const notifications = dueNotifications(state, name, {
@@ -161,6 +164,7 @@ export class Notifier {
       isRouting: needsResend,
       keepsAlerts: needsResend || hasOwnReminders,
       select,
+      findOwners: needsResend ? findOwners : undefined,
     });
     const { atMs = -Infinity, omittedCount: omittedBefore = 0 } = this.lastSent.get(tracker) ?? {};
     const agoMs = clock.nowMs() - atMs;

@@ -23,7 +23,6 @@ import {
   muteOf,
   openKeys,
   Routing,
-  type Selection,
   type Sender,
   StepState,
   takeFindings,
@@ -122,7 +121,8 @@ export class ProblemWatch {
           logger,
           onError,
           count: counter(receiver.name),
-          select: isRouted ? this.selection(receiver.name) : undefined,
+          select: isRouted ? (problem) => this.currentRouting().select(receiver.name, problem) : undefined,
+          findOwners: (notification) => this.currentRouting().findOwners(notification),
         }),
     );
     const { aliveUrl: url, aliveEveryMs: everyMs } = notify;
@@ -268,20 +268,17 @@ export class ProblemWatch {
     return finding === null || (isMuted && !isOpen) ? [] : [finding];
   }
 
-  private selection(receiver: string): Selection {
+  private currentRouting(): Routing {
     const { cluster, groups, clock } = this.options;
-    return (problem) => {
-      this.routing ??= new Routing(
-        this.notifiers.map(({ routed }) => routed),
-        this.agreed.state,
-        {
-          members: Array.from(cluster.membership.all(), ({ record }) => record),
-          groups: groups.view().groups,
-          nowUnixMs: clock.nowUnixMs(),
-        },
-      );
-      return this.routing.select(receiver, problem);
-    };
+    return (this.routing ??= new Routing(
+      this.notifiers.map(({ routed }) => routed),
+      this.agreed.state,
+      {
+        members: Array.from(cluster.membership.all(), ({ record }) => record),
+        groups: groups.view().groups,
+        nowUnixMs: clock.nowUnixMs(),
+      },
+    ));
   }
 
   private sender(omittedCount: number): Sender {
@@ -294,6 +291,7 @@ export class ProblemWatch {
       cluster: cluster.name,
       pageUrl: url?.replace(/(\/ui)?\/*$/, '') ?? null,
       linksOf: (subject) => this.linksOf(subject),
+      owner: this.currentRouting().ownersOfMuster[0],
       hasReasons: notify.reasons,
       omittedCount,
       nowUnixMs: clock.nowUnixMs(),

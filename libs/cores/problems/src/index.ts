@@ -30,7 +30,7 @@ export { type Sender, textOf } from './notify/text.js';
 export { fillLinks, findTemplateFault, type LinkSubject } from './notify/link-templates.js';
 export { identityOf } from './notify/log-entry.js';
 export { type ProblemNotification } from './notify/notification.js';
-export { activeNotifications, dueNotifications, isOmittedDue } from './notify/notifications.js';
+export { activeNotifications, dueNotifications, isOmittedDue, type NotifyOptions } from './notify/notifications.js';
 export { NO_BACKOFF, type Backoff, backoffAfter, isDelivered, type Reply } from './notify/backoff.js';
 export { type Attempt, ReceiverLog } from './notify/receiver-log.js';
 export { Recipients } from './notify/recipients.js';

@@ -1,17 +1,19 @@
 /**
  * Formats notifications as alerts for Alertmanager. A problem has one alert for itself, and one for each service or
- * group that it affects. Alertmanager identifies an alert by its labels. When the labels of a problem change, the
- * message therefore ends the alerts with the old labels, and fires alerts with the new labels.
+ * group that it affects. Each alert fires once for each of its owners, because routes on Kubernetes match one namespace
+ * or team. Alertmanager identifies an alert by its labels. When the labels of a problem change, the message therefore
+ * ends the alerts with the old labels, and fires alerts with the new labels.
  */
 import type { Problem, Severity } from '@muster/contracts';
 import { formatLostWork, impactSentence } from '@muster/explain';
 import { extractKeyName } from '../input/facts.js';
 import { isPage } from '../severity/severity.js';
 import { readPageNumber } from '../state/last-sent.js';
-import { type Extent, isSameProblem, type NotificationLogEntry } from '../state/problem-state.js';
+import { type Extent, isSameProblem, type NotificationLogEntry, type OwnersByKey } from '../state/problem-state.js';
 import { buildCommandFields } from './command-fields.js';
-import { computeExtent, computePageNumber, listAttemptedPages } from './log-entry.js';
+import { computeExtent, computeOwners, computePageNumber, listAttemptedPages } from './log-entry.js';
 import type { ProblemNotification } from './notification.js';
+import { listOwnersOf } from './owners.js';
 import {
   buildProblemLink,
   formatAcknowledgement,
@@ -44,6 +46,7 @@ interface AlertState {
   readonly severity: Severity;
   readonly page: number | undefined;
   readonly affected: Extent['affected'];
+  readonly owners: OwnersByKey | undefined;
 }
 
 interface Alert {
@@ -127,24 +130,28 @@ const readAlertState = (entry: NotificationLogEntry): AlertState => ({
   severity: entry.severity,
   page: readPageNumber(entry),
   affected: entry.extent?.affected ?? {},
+  owners: entry.owners,
 });
 
 /**
  * Lists the alert states that unconfirmed attempts may have left at Alertmanager. The log does not record every such
- * attempt, so for a closing the list covers both severities and all affected services.
+ * attempt, so for a closing the list covers both severities, all affected services and all owners.
  */
-function listAttemptedStates({ change, problem, unconfirmed }: ProblemNotification): AlertState[] {
+function listAttemptedStates(notification: ProblemNotification): AlertState[] {
+  const { change, problem, unconfirmed } = notification;
   if (unconfirmed === undefined) return [];
   const attempted = readAlertState(unconfirmed);
   if (change !== 'closed') return [attempted];
   const keys = [...Object.keys(attempted.affected), ...(problem.affected ?? []).map(({ key }) => key)];
   const buildState = (severity: Severity, page?: number): AlertState => ({
+    owners: attempted.owners,
     severity,
     page,
     affected: Object.fromEntries(keys.map((key) => [key, severity])),
   });
   const pages = [0, ...listAttemptedPages(unconfirmed)];
-  return [buildState('warning'), ...pages.map((page) => buildState('critical', page))];
+  const states = [buildState('warning'), ...pages.map((page) => buildState('critical', page))];
+  return [...states, ...states.map((state) => ({ ...state, owners: computeOwners(notification) }))];
 }
 
 /** Returns the alert state that holds once this notification has arrived. */
@@ -155,6 +162,7 @@ function computeAlertState(notification: ProblemNotification): AlertState {
     severity: lastSent === null || announcesSeverity ? problem.severity : lastSent.severity,
     page: computePageNumber(notification),
     affected: computeExtent(notification, audience).affected,
+    owners: computeOwners(notification),
   };
 }
 
@@ -165,22 +173,32 @@ function computeAlertState(notification: ProblemNotification): AlertState {
 function listLabelSets({ key, group, zone, service }: Problem, state: AlertState): Labels[] {
   // The alert of a dependency or of the cluster names no service, because the services that suffer from it can change.
   const namesService = !/^(?:dependency|cluster)\//.test(key);
-  const problemLabels = {
-    ...buildSeverityLabels(state.severity, state.page),
-    problem: key,
-    service: namesService ? service : undefined,
-    group,
-    zone,
-  };
-  // The loss of a zone or of the whole cluster is a single alert, however many services are affected.
-  if (zone !== undefined || key === 'cluster/silence') return [problemLabels];
-  const affectedLabels = Object.entries(state.affected).map(([affectedKey, severity]) => ({
-    ...buildSeverityLabels(severity === 'none' ? 'warning' : severity, state.page),
-    problem: affectedKey,
-    [affectedKey.startsWith('group/') ? 'group' : 'service']: extractKeyName(affectedKey),
-    cause: key,
-  }));
-  return [problemLabels, ...affectedLabels];
+  const repeatForOwners = (labels: Labels, ownedKey: string): Labels[] =>
+    listOwnersOf(state.owners, ownedKey).map(({ namespace, team }) => ({ ...labels, namespace, team }));
+  const problemLabels = repeatForOwners(
+    {
+      ...buildSeverityLabels(state.severity, state.page),
+      problem: key,
+      service: namesService ? service : undefined,
+      group,
+      zone,
+    },
+    key,
+  );
+  // The loss of a zone or of the whole cluster is a single alert for each owner, however many services are affected.
+  if (zone !== undefined || key === 'cluster/silence') return problemLabels;
+  const affectedLabels = Object.entries(state.affected).flatMap(([affectedKey, severity]) =>
+    repeatForOwners(
+      {
+        ...buildSeverityLabels(severity === 'none' ? 'warning' : severity, state.page),
+        problem: affectedKey,
+        [affectedKey.startsWith('group/') ? 'group' : 'service']: extractKeyName(affectedKey),
+        cause: key,
+      },
+      affectedKey,
+    ),
+  );
+  return [...problemLabels, ...affectedLabels];
 }
 
 /**
@@ -193,8 +211,8 @@ const buildSeverityLabels = (severity: Severity, page: number | undefined): Labe
 /**
  * Builds the single alert that stands for all problems beyond the limit of open problems. It ends when there are none.
  */
-export const omittedAlert = ({ cluster, omittedCount, pageUrl, nowUnixMs, formatTime }: Sender): object => ({
-  labels: { alertname: 'MusterProblemsOmitted', cluster, severity: 'critical' },
+export const omittedAlert = ({ cluster, owner, omittedCount, pageUrl, nowUnixMs, formatTime }: Sender): object => ({
+  labels: { alertname: 'MusterProblemsOmitted', cluster, severity: 'critical', ...owner },
   annotations: { summary: formatOmitted(omittedCount) },
   startsAt: formatTime(nowUnixMs - CLOCK_SKEW_MS_MAX),
   endsAt: formatTime(nowUnixMs + (omittedCount === 0 ? -CLOCK_SKEW_MS_MAX : ALERT_LASTS_MS)),
@@ -203,7 +221,7 @@ export const omittedAlert = ({ cluster, omittedCount, pageUrl, nowUnixMs, format
 
 export const testAlerts = (sender: Sender): object[] => [
   {
-    labels: { alertname: 'MusterTrial', cluster: sender.cluster, severity: 'warning' },
+    labels: { alertname: 'MusterTrial', cluster: sender.cluster, severity: 'warning', ...sender.owner },
     annotations: { summary: formatTestSummary(sender) },
     endsAt: sender.formatTime(sender.nowUnixMs + TEST_ALERT_LASTS_MS),
   },

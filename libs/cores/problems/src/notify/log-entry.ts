@@ -11,11 +11,13 @@ import {
   addDiagnosisToExtent,
   type Extent,
   type NotificationLogEntry,
+  type OwnersByKey,
   type ProblemEdit,
 } from '../state/problem-state.js';
 import { buildVerdict, recordVerdict } from '../state/verdict.js';
 import { isPaging } from './decision.js';
 import { isAcknowledgement, type ProblemNotification } from './notification.js';
+import { combineOwners } from './owners.js';
 
 const KINDS_OF_RUNNING_MEMBERS: readonly Problem['kind'][] = ['degraded', 'failing'];
 /**
@@ -43,6 +45,7 @@ function buildFreshEntry(notification: ProblemNotification, receiver: string, at
   const keepsSeverity =
     lastSent !== null && decision !== 'improvement' && rankSeverity(lastSent.severity) > rankSeverity(problem.severity);
   const areMembersRunning = KINDS_OF_RUNNING_MEMBERS.includes(problem.kind) && !problem.downCount;
+  const owners = computeOwners(notification);
   const knownBefore = lastSent === null ? {} : readLastSent(lastSent, problem).known;
   return {
     receiver,
@@ -55,6 +58,7 @@ function buildFreshEntry(notification: ProblemNotification, receiver: string, at
     extent: computeExtent(notification, audience),
     verdict: { ...recordVerdict(buildVerdict(problem, audience), knownBefore), page: computePageNumber(notification) },
     ...(subjects && { subjects }),
+    ...(owners && { owners }),
     atUnixMs,
   };
 }
@@ -78,6 +82,18 @@ export function computeExtent(
   for (const { key, severity } of audience)
     if (rankSeverity(severity) >= rankSeverity(affected[key])) affected[key] = severity ?? 'none';
   return addDiagnosisToExtent({ ...sentExtent, ...size, affected }, problem);
+}
+
+/**
+ * Returns the owners that the receiver's alerts name after this notification. An owner stays until the problem closes,
+ * because dropping it would tell its team that the problem is resolved. An acknowledgement adds none, because it is not
+ * logged anew.
+ */
+export function computeOwners(notification: ProblemNotification): OwnersByKey | undefined {
+  const { lastSent, unconfirmed, owners } = notification;
+  return isAcknowledgement(notification)
+    ? lastSent?.owners
+    : combineOwners(lastSent?.owners, unconfirmed?.owners, owners);
 }
 
 /**

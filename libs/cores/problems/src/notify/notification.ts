@@ -1,7 +1,7 @@
 /** Defines a notification, which tells one receiver about one change of one problem. */
 import type { Affected, ProblemChange } from '@muster/contracts';
 import type { TrackedProblem } from '../state/conditions.js';
-import type { NotificationLogEntry } from '../state/problem-state.js';
+import type { NotificationLogEntry, OwnersByKey } from '../state/problem-state.js';
 import type { Worsening } from './decision.js';
 import type { Unreached } from './routing.js';
 
@@ -28,6 +28,8 @@ export interface ProblemNotification {
   readonly audience?: readonly Affected[];
   /** The keys of the services and groups for which the routing has chosen this receiver. */
   readonly subjects?: readonly string[];
+  /** The present owners of the problem and of its audience. Only a receiver that routes by labels is given them. */
+  readonly owners?: OwnersByKey;
   readonly unreached?: readonly Unreached[];
 }
 

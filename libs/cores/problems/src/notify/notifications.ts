@@ -11,7 +11,13 @@ import type { TrackedProblem } from '../state/conditions.js';
 import { readLastSent } from '../state/last-sent.js';
 import { isFailureOfRunningMembers } from '../state/life-cycle.js';
 import { UNCONFIRMED } from '../state/log-name.js';
-import { isSameProblem, muteOf, type NotificationLogEntry, type ProblemState } from '../state/problem-state.js';
+import {
+  isSameProblem,
+  muteOf,
+  type NotificationLogEntry,
+  type OwnersByKey,
+  type ProblemState,
+} from '../state/problem-state.js';
 import { compareWorstFirst } from '../state/review.js';
 import { TIMELINE_MAX } from '../state/timeline.js';
 import { applyCurrentSeverity, buildVerdict } from '../state/verdict.js';
@@ -34,6 +40,8 @@ export interface NotifyOptions {
    * opening. By default, the receiver gets all problems.
    */
   readonly select?: Selection | undefined;
+  /** Set if the receiver's alerts name their owners. */
+  readonly findOwners?: ((notification: ProblemNotification) => OwnersByKey) | undefined;
 }
 
 /**
@@ -92,7 +100,9 @@ export function dueNotifications(state: ProblemState, receiver: string, options:
   if (!pending.some(({ waitedShare }) => waitedShare >= 1)) return [];
   return pending
     .filter(({ waitedShare }) => waitedShare >= 0.5)
-    .map(({ waitedShare: _waitedShare, ...notification }) => notification)
+    .map(({ waitedShare: _waitedShare, ...notification }) =>
+      options.findOwners ? { ...notification, owners: options.findOwners(notification) } : notification,
+    )
     .sort(compareNotifications);
 }
 

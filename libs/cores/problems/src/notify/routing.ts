@@ -3,12 +3,19 @@
  * affects. Each subject is routed to the receivers of the team that owns it. The default receivers get the subjects
  * that no team takes, and the subjects of a team whose receivers cannot be reached.
  */
-import type { Problem, ReceiverRoute } from '@muster/contracts';
-import { teamsByService } from '@muster/explain';
-import { type Facts, buildConsumerGroupKey, extractKeyName, buildServiceKey } from '../input/facts.js';
+import type { Affected, Problem, ReceiverRoute } from '@muster/contracts';
+import { type Facts, buildServiceKey } from '../input/facts.js';
 import { isPage, rankSeverity } from '../severity/severity.js';
 import { readReceiverName } from '../state/log-name.js';
-import { isSameProblem, muteOf, type NotificationLogEntry, type ProblemState } from '../state/problem-state.js';
+import {
+  isSameProblem,
+  muteOf,
+  type NotificationLogEntry,
+  type Owner,
+  type OwnersByKey,
+  type ProblemState,
+} from '../state/problem-state.js';
+import { listDistinctOwners, Owners } from './owners.js';
 
 /** A receiver as the routing sees it. */
 export interface Routed {
@@ -45,6 +52,13 @@ export interface Selected {
 
 export type Selection = (problem: Problem) => Selected;
 
+/** The parts of a notification that decide who owns its alerts. */
+interface OwnedNotification {
+  readonly problem: Problem;
+  readonly audience?: readonly Affected[];
+  readonly subjects?: readonly string[];
+}
+
 type Directory = Pick<Facts, 'members' | 'groups' | 'nowUnixMs'>;
 
 /**
@@ -52,6 +66,8 @@ type Directory = Pick<Facts, 'members' | 'groups' | 'nowUnixMs'>;
  * affected service has a team.
  */
 const INFRASTRUCTURE = /^(?:zone|host|kafka|cluster)\//;
+/** Matches the keys of subjects that a team can own. */
+const OWNED = /^(?:service|group)\//;
 /**
  * The maximum number of subjects that are logged for one receiver and problem. It exceeds
  * the limit of affected services.
@@ -63,8 +79,7 @@ const SUBJECTS_MAX = 200;
  * for each round of notifications.
  */
 export class Routing {
-  private readonly teamByService: ReadonlyMap<string, string>;
-  private readonly serviceByNodeId: ReadonlyMap<string, string>;
+  private readonly owners: Owners;
   private readonly selectionsByKey = new Map<string, ReadonlyMap<string, Selected>>();
 
   constructor(
@@ -72,14 +87,33 @@ export class Routing {
     private readonly state: Pick<ProblemState, 'told' | 'mutes'>,
     private readonly directory: Directory,
   ) {
-    this.teamByService = teamsByService(directory.members);
-    this.serviceByNodeId = new Map(directory.members.map(({ nodeId, service }) => [nodeId, service]));
+    this.owners = new Owners(directory);
   }
 
   select(receiver: string, problem: Problem): Selected {
     const selections = this.selectionsByKey.get(problem.key) ?? this.distribute(problem);
     this.selectionsByKey.set(problem.key, selections);
     return selections.get(receiver) ?? { subjects: [] };
+  }
+
+  /** The owners of Muster itself. They get the alerts about causes that no team owns. */
+  get ownersOfMuster(): Owner[] {
+    return this.owners.ofService('coordinator');
+  }
+
+  /**
+   * Finds the owners that the alerts of a notification name. A problem of a service or group belongs to its owners. Any
+   * other problem, such as that of a dependency, belongs to the owners of everything that it concerns.
+   */
+  findOwners({ problem, audience = [], subjects = this.listSubjects(problem) }: OwnedNotification): OwnersByKey {
+    const listOwners = (key: string): Owner[] =>
+      OWNED.test(key) ? this.owners.ofSubject(key, problem) : this.ownersOfMuster;
+    const causes = listCauseSubjects(problem).filter((key) => OWNED.test(key));
+    const ownersOfProblem = (causes.length > 0 ? causes : subjects).flatMap(listOwners);
+    return {
+      ...Object.fromEntries(audience.map(({ key }) => [key, listOwners(key)])),
+      [problem.key]: ownersOfProblem.length > 0 ? listDistinctOwners(ownersOfProblem) : this.ownersOfMuster,
+    };
   }
 
   /** Distributes the subjects of a problem among all receivers, and returns the result by the name of the receiver. */
@@ -126,8 +160,7 @@ export class Routing {
   private listServices(problem: Problem): string[] {
     if (problem.service !== undefined) return [problem.service];
     if (problem.group !== undefined) return [];
-    const nodeIds = [...problem.nodeIds, ...this.listLostMembers(problem)];
-    return [...new Set(nodeIds.flatMap((nodeId) => this.serviceByNodeId.get(nodeId) ?? []))];
+    return this.owners.listServicesOf([...problem.nodeIds, ...this.listLostMembers(problem)]);
   }
 
   /**
@@ -143,16 +176,8 @@ export class Routing {
       .map(({ nodeId }) => nodeId);
   }
 
-  /** Lists the teams that own a service or a consumer group. A consumer group belongs to the teams of its consumers. */
   private listTeams(key: string, problem: Problem): string[] {
-    const findTeam = (service = ''): string | [] => this.teamByService.get(service) ?? [];
-    if (key.startsWith('service/')) return [extractKeyName(key)].flatMap(findTeam);
-    if (!key.startsWith('group/')) return [];
-    const consumers = (this.directory.groups ?? []).flatMap((group) =>
-      buildConsumerGroupKey(group) === key ? group.members : [],
-    );
-    const namedMembers = key === problem.key ? problem.nodeIds : [];
-    return [...consumers, ...namedMembers].flatMap((nodeId) => findTeam(this.serviceByNodeId.get(nodeId)));
+    return this.owners.ofSubject(key, problem).flatMap(({ team }) => team ?? []);
   }
 }
 

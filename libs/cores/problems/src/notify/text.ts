@@ -19,7 +19,7 @@ import {
 } from '@muster/explain';
 import { isPage } from '../severity/severity.js';
 import { type TrackedProblem, findLeadingStart, removeTrackingFields } from '../state/conditions.js';
-import { OPEN_MAX } from '../state/problem-state.js';
+import { OPEN_MAX, type Owner } from '../state/problem-state.js';
 import { isSymptomAmong } from '../state/symptom-ids.js';
 import { NO_ZONE } from '../topology/members.js';
 import type { LinkSubject } from './link-templates.js';
@@ -33,6 +33,8 @@ export interface Sender {
   readonly pageUrl: string | null;
   /** Fills in the team's own links. It is absent if a message must have none. */
   readonly linksOf?: ((subject: LinkSubject) => TeamLink[]) | undefined;
+  /** The owner of Muster itself, whom the alerts that belong to no problem name. Absent: not known. */
+  readonly owner?: Owner | undefined;
   /** If false, messages leave out the reasons of problems, because reasons may quote text from members. */
   readonly hasReasons: boolean;
   /**

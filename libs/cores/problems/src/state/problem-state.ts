@@ -8,6 +8,15 @@ import type { TrackedProblem } from './conditions.js';
 import { listSymptomIds } from './symptom-ids.js';
 import type { SentVerdict } from './verdict.js';
 
+/** The team that owns a service, and the namespace of Kubernetes in which the service runs. Absent: not known. */
+export interface Owner {
+  readonly namespace?: string;
+  readonly team?: string;
+}
+
+/** The owners of a problem, under its key, and of each affected service or group, under that one's key. */
+export type OwnersByKey = Readonly<Record<string, readonly Owner[]>>;
+
 /** The last notification that one receiver got about one problem. */
 export interface NotificationLogEntry {
   /**
@@ -30,6 +39,11 @@ export interface NotificationLogEntry {
    * The keys of the services and groups for which this receiver was chosen. It is set only if routing is configured.
    */
   readonly subjects?: readonly string[];
+  /**
+   * The owners that the receiver's alerts name. They are logged because an alert can be ended only under the labels with
+   * which it fired, and its members may be forgotten by then.
+   */
+  readonly owners?: OwnersByKey;
   /** The time of the acknowledgement of which the receiver was told. */
   readonly acknowledgedAtUnixMs?: number;
   readonly atUnixMs: number;
