@@ -191,12 +191,18 @@ test('500 services that are down are counted in every format, through the proxy 
       MUSTER_NOTIFY_WEBHOOK_URL: `${outside}/webhook`,
       MUSTER_NOTIFY_SLACK_URL: `${outside}/slack`,
       MUSTER_NOTIFY_TEAMS_URL: `${outside}/teams`,
-      MUSTER_NOTIFY_DISCORD_URL: `${outside}/discord?thread_id=7`,
+      MUSTER_NOTIFY_DISCORD_URL: `${outside}/api/webhooks/1/a?thread_id=7`,
       MUSTER_NOTIFY_GOOGLE_CHAT_URL: `${outside}/chat?key=a&token=b%3D`,
       MUSTER_NOTIFY_ALIVE_URL: `${outside}/alive`,
       MUSTER_NOTIFY_ALERTMANAGER_URL: inbox.url,
     });
-    const paths = ['/webhook', '/slack', '/teams', '/discord?thread_id=7&wait=true', '/chat?key=a&token=b%3D'];
+    const paths = [
+      '/webhook',
+      '/slack',
+      '/teams',
+      '/api/v10/webhooks/1/a?thread_id=7&wait=true',
+      '/chat?key=a&token=b%3D',
+    ];
     for (const path of [...paths, '/api/v2/alerts'])
       await until(path, () => inbox.at(path).find(({ text }) => text.includes('300 open problems beyond the 200')));
     expect(new Set(proxy.seen)).toEqual(

@@ -43,7 +43,7 @@ function receiversAt(destinations: Destinations, settings: NotifySettings): Rece
     ...(webhookUrl === undefined ? [] : [webhook(webhookUrl, webhookSecret)]),
     ...(slackUrl === undefined ? [] : [chat('slack', slackUrl, slackBody)]),
     ...(teamsUrl === undefined ? [] : [chat('teams', teamsUrl, teamsBody)]),
-    ...(discordUrl === undefined ? [] : [chat('discord', confirming(discordUrl), discordBody)]),
+    ...(discordUrl === undefined ? [] : [chat('discord', completeDiscordUrl(discordUrl), discordBody)]),
     ...(googleChatUrl === undefined ? [] : [chat('google-chat', googleChatUrl, googleChatBody)]),
     ...(smtp === null ? [] : [email({ ...smtp, password: smtpPassword ?? smtp.password }, { from, to })]),
     ...(pagerdutyKey === undefined ? [] : [pagerDuty(pagerdutyUrl, pagerdutyKey)]),
@@ -71,9 +71,13 @@ const chat = (name: string, url: string, format: ChatFormat): Receiver => ({
   send: ({ notifications }, sender, timeoutMs) => call(url, timeoutMs, JSON.stringify(format(notifications, sender))),
 });
 
-/** Without `wait`, Discord also answers 204 for a message that it then fails to save. */
-function confirming(given: string): string {
+/**
+ * Completes the address that Discord gives for a webhook. Without a version, Discord uses an old one whose `Retry-After`
+ * counts milliseconds. Without `wait`, it also answers 204 for a message that it then fails to save.
+ */
+function completeDiscordUrl(given: string): string {
   const url = new URL(given);
+  url.pathname = url.pathname.replace(/^\/api\/webhooks\//, '/api/v10/webhooks/');
   url.searchParams.set('wait', 'true');
   return url.href;
 }

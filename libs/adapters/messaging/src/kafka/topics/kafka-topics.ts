@@ -11,6 +11,7 @@ import {
   type BrokerFacts,
   copiesToTry,
   createCommand,
+  essentialSettings,
   type ExistingTopic,
   missingSettings,
   remarksOn,
@@ -65,12 +66,26 @@ async function exists(admin: Admin, name: string): Promise<boolean> {
   }
 }
 
+const REFUSED_SETTING = ['INVALID_CONFIG', 'POLICY_VIOLATION'];
+
+type ChooseSettings = (topic: TopicSpec) => Readonly<Record<string, string>>;
+
 async function create(link: KafkaLink, missing: readonly TopicSpec[], brokers: BrokerFacts): Promise<void> {
   const faults = new Map<string, { readonly type: string; readonly message: string }>();
+  const attempt = async (
+    topics: readonly TopicSpec[],
+    copies: number,
+    chooseSettings: ChooseSettings,
+  ): Promise<void> => {
+    for (const { name } of topics) faults.delete(name);
+    for (const [name, fault] of await tryToCreate(link, topics, copies, chooseSettings)) faults.set(name, fault);
+  };
   let left = missing;
   for (const copies of copiesToTry(brokers)) {
-    for (const { name } of left) faults.delete(name);
-    for (const [name, fault] of await tryToCreate(link, left, copies)) faults.set(name, fault);
+    await attempt(left, copies, (topic) => settingsFor(topic, copies));
+    // Some Kafka services fix `min.insync.replicas`, and refuse a topic that sets it.
+    const overruled = left.filter(({ name }) => REFUSED_SETTING.includes(faults.get(name)?.type ?? ''));
+    if (overruled.length > 0) await attempt(overruled, copies, essentialSettings);
     left = left.filter(({ name }) => faults.get(name)?.type === 'INVALID_REPLICATION_FACTOR');
     if (left.length === 0) break;
   }
@@ -91,6 +106,7 @@ async function tryToCreate(
   link: KafkaLink,
   topics: readonly TopicSpec[],
   copies: number,
+  chooseSettings: ChooseSettings,
 ): Promise<Map<string, { readonly type: string; readonly message: string }>> {
   const work = (admin: Admin): Promise<unknown> =>
     admin
@@ -101,7 +117,7 @@ async function tryToCreate(
           topic: topic.name,
           numPartitions: topic.partitionCount,
           replicationFactor: copies,
-          configEntries: Object.entries(settingsFor(topic, copies)).map(([name, value]) => ({ name, value })),
+          configEntries: Object.entries(chooseSettings(topic)).map(([name, value]) => ({ name, value })),
         })),
       })
       .catch((error: unknown) => error);

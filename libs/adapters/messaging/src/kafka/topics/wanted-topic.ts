@@ -45,20 +45,25 @@ export function copiesToTry({ count, copies }: BrokerFacts): readonly number[] {
 export const replicasMissing = (replicaCount: number, { count, copies }: BrokerFacts): number =>
   Math.max(0, (copies ?? Math.min(COPIES.wanted, count)) - replicaCount);
 
-export function settingsFor(spec: TopicSpec, copies: number): Readonly<Record<string, string>> {
+/** The settings that do not depend on the brokers. */
+export function essentialSettings(spec: TopicSpec): Readonly<Record<string, string>> {
   return {
     'cleanup.policy': spec.cleanup,
     ...(spec.retentionMs === null ? {} : { 'retention.ms': String(spec.retentionMs) }),
     // A sender whose clock is an hour ahead would be refused otherwise.
     'message.timestamp.type': 'LogAppendTime',
     'compression.type': 'producer',
-    ...(copies >= COPIES.wanted ? { 'min.insync.replicas': String(COPIES.inSyncMin) } : {}),
   };
 }
 
+export const settingsFor = (spec: TopicSpec, copies: number): Readonly<Record<string, string>> => ({
+  ...essentialSettings(spec),
+  ...(copies >= COPIES.wanted ? { 'min.insync.replicas': String(COPIES.inSyncMin) } : {}),
+});
+
 /** Settings to apply to an existing topic without overriding explicit ones. */
 export function missingSettings(spec: TopicSpec, { settings }: ExistingTopic): Readonly<Record<string, string>> {
-  const wanted = settingsFor(spec, -1);
+  const wanted = essentialSettings(spec);
   const names = ['cleanup.policy', 'message.timestamp.type'];
   return Object.fromEntries(
     names.flatMap((name) => {
@@ -83,7 +88,7 @@ export function remarksOn(spec: TopicSpec, existing: ExistingTopic, brokers: Bro
     remarks.push(
       `it has fewer partitions than usual (${partitionCount} instead of ${spec.partitionCount}): no more consumers than that share its records`,
     );
-  const wanted = settingsFor(spec, -1);
+  const wanted = essentialSettings(spec);
   for (const [setting, value] of Object.entries(wanted)) {
     const has = settings?.get(setting)?.value;
     if (has === undefined || has === value || setting === 'retention.ms' || setting === 'compression.type') continue;
