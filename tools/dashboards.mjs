@@ -15,36 +15,40 @@ const GRID_WIDTH = 24;
 const SCHEMA_VERSION = 41;
 const DATASOURCE = { type: 'prometheus', uid: '${datasource}' };
 
-const HEIGHT = { stat: 4, timeseries: 8, table: 8, heatmap: 8, row: 1 };
+const HEIGHT = { stat: 4, timeseries: 8, table: 8, heatmap: 8, nodeGraph: 12, row: 1 };
+/** Grafana would give a missing value the colour of the lowest threshold, which may be green. */
+const UNKNOWN = {
+  type: 'special',
+  options: { match: 'null+nan', result: { text: 'unknown', color: 'text', index: 0 } },
+};
+
+/** A stat asks for the present value, because the last value of a range would outlast the process that reported it. */
+function queryKindOf(type) {
+  if (type === 'table' || type === 'nodeGraph') return { instant: true, range: false, format: 'table' };
+  if (type === 'stat') return { instant: true, range: false };
+  return { range: true, ...(type === 'heatmap' ? { format: 'heatmap' } : {}) };
+}
 
 const target =
   (type) =>
-  ({ expr, legend, instant, interval }, index) => ({
+  ({ expr, legend, interval }, index) => ({
     refId: String.fromCharCode('A'.charCodeAt(0) + index),
     datasource: DATASOURCE,
     expr,
     legendFormat: legend ?? '__auto',
     editorMode: 'code',
     interval,
-    ...(instant || type === 'table'
-      ? { instant: true, range: false, ...(type === 'table' ? { format: 'table' } : {}) }
-      : { range: true }),
-    ...(type === 'heatmap' ? { format: 'heatmap' } : {}),
+    ...queryKindOf(type),
   });
 
 /** The parts of a panel that follow from its type. */
-function appearanceOf({
-  type,
-  unit,
-  min,
-  max,
-  stack,
-  thresholds,
-  mappings,
-  sparkline,
-  textMode = 'auto',
-  overrides = [],
-}) {
+function appearanceOf({ type, unit, min, max, stack, thresholds, mappings, textMode = 'auto', overrides = [] }) {
+  // A node graph takes its colours from the label `color`, unless the panel sets a colour scheme.
+  if (type === 'nodeGraph')
+    return {
+      fieldConfig: { defaults: { unit }, overrides },
+      options: { layoutAlgorithm: 'layered', zoomMode: 'cooperative' },
+    };
   const color = thresholds
     ? { mode: 'thresholds' }
     : { mode: type === 'stat' ? 'fixed' : 'palette-classic', ...(type === 'stat' ? { fixedColor: 'text' } : {}) };
@@ -71,11 +75,11 @@ function appearanceOf({
   }
   if (type === 'stat')
     return {
-      fieldConfig: { defaults, overrides },
+      fieldConfig: { defaults: { ...defaults, mappings: [UNKNOWN] }, overrides },
       options: {
-        graphMode: sparkline === false ? 'none' : 'area',
+        graphMode: 'none',
         colorMode: 'value',
-        reduceOptions: { calcs: ['lastNotNull'] },
+        reduceOptions: { calcs: ['last'] },
         textMode,
       },
     };

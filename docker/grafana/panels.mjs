@@ -27,10 +27,18 @@ export const GREEN_ABOVE_ZERO = [
   { color: 'red', value: null },
   { color: 'green', value: 1 },
 ];
+/** The first step is not green, because Grafana also uses it where there is no value. */
 export const RED_ABOVE_ZERO = [
-  { color: 'green', value: null },
+  { color: 'text', value: null },
+  { color: 'green', value: 0 },
   { color: 'red', value: 1 },
 ];
+
+/**
+ * Keeps a value only while the coordinators have a quorum. Without one they still report the members, but decide nothing,
+ * so a good value would be out of date.
+ */
+export const withQuorum = (expr) => `(${expr}) and on () max(cluster_has_quorum) == 1`;
 
 /** Adds the node id to what a process says of itself; `label` narrows whose. */
 export const byNode = (expr, label = 'job=~"$job", node_id=~"$node"') =>
@@ -44,3 +52,18 @@ export const quantiles = (high, metric, label, selector = '') =>
     `histogram_quantile(${q}, sum by (le, ${label}) (rate(${metric}_bucket${selector}[$__rate_interval])))`,
     `{{${label}}} ${q === 0.5 ? 'median' : `${q * 100} %`}`,
   ]);
+
+/** A picture of nodes and edges. Grafana reads the labels `id`, `title`, `source`, `target`, `mainstat` and `color`. */
+export const nodeGraph = (title, description, ...exprs) =>
+  panel('nodeGraph', 24)(title, description, { unit: 'short', targets: exprs.map((expr) => ({ expr })) });
+/** Sets labels of every series. A string is the value, and a list names the labels whose values are joined by slashes. */
+export const labelled = (expr, labels) =>
+  Object.entries(labels).reduce(
+    (inner, [name, value]) =>
+      typeof value === 'string'
+        ? `label_replace(${inner}, "${name}", "${value}", "", "")`
+        : `label_join(${inner}, "${name}", "/", ${value.map((source) => `"${source}"`).join(', ')})`,
+    expr,
+  );
+/** Moves the value of each series into the label `mainstat`, which a node graph shows. */
+export const asMainStat = (labels, expr) => `count_values by (${labels}) ("mainstat", ${expr})`;

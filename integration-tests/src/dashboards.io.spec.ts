@@ -6,6 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { dashboardQueries, withPrometheus, promtool } from '../testing/prometheus.js';
+import { typeErrors } from '../testing/type-errors.js';
 import { metricsOf, unknownMetrics } from './metrics-in-code.js';
 import { repositoryFile } from './repository.js';
 
@@ -21,6 +22,7 @@ interface Panel {
   readonly datasource?: { uid: string };
   readonly targets?: readonly Target[];
   readonly fieldConfig?: { defaults: { unit?: string } };
+  readonly options?: object;
   readonly gridPos: { x: number; y: number; w: number; h: number };
 }
 interface Dashboard {
@@ -56,6 +58,27 @@ withPrometheus('with Prometheus', () => {
     const rules = dashboardQueries().map(({ expr }, at) => ({ record: `query_${at}`, expr }));
     expect(promtool('check', { groups: [{ name: 'dashboards', rules }] })).toContain(`SUCCESS: ${rules.length} rules`);
   });
+});
+
+test("panels and the options of stats and node graphs fit Grafana's schema", () => {
+  const optionsOf = (plugin: string): string =>
+    `import('./schemas/raw/composable/${plugin}/panelcfg/x/types.gen.js').Options`;
+  const schemas: Record<string, string> = { nodeGraph: optionsOf('nodegraph'), stat: `Partial<${optionsOf('stat')}>` };
+  // The schema has enums, where JSON has their values.
+  const asJson = 'type Json<T> = T extends string ? `${T}` : T extends object ? { [K in keyof T]: Json<T[K]> } : T;';
+  const errorsIn = (panels: readonly Panel[]): string[] =>
+    typeErrors('@grafana/schema/dist/types', [
+      asJson,
+      ...panels.flatMap((panel) => [
+        `(${JSON.stringify(panel)}) satisfies Json<import('./schemas/raw/dashboard/x/types.gen.js').Panel>;`,
+        `(${JSON.stringify(panel.options)}) satisfies Json<${schemas[panel.type] ?? 'object'}>;`,
+      ]),
+    ]);
+  const panels = dashboards.flatMap(([, dashboard]) => dashboard.panels).filter(({ type }) => type !== 'row');
+  const graph = panels.find(({ type }) => type === 'nodeGraph') as Panel;
+  expect(errorsIn([...panels, { ...graph, options: { layoutAlgorithm: 'round' } }])).toEqual([
+    expect.stringContaining('round'),
+  ]);
 });
 
 describe.each(dashboards)('%s', (name, dashboard) => {

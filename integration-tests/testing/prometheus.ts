@@ -30,10 +30,18 @@ export interface DashboardQuery {
   readonly expr: string;
   /** Labels that the legend or the variable takes from the result. */
   readonly labels: readonly string[];
+  readonly panel?: Panel;
+}
+
+interface Panel {
+  readonly type: string;
+  readonly title: string;
+  readonly targets?: readonly { expr: string; legendFormat: string; instant?: boolean }[];
+  readonly fieldConfig: { defaults: { thresholds?: { steps: readonly { color: string; value: number | null }[] } } };
 }
 
 interface Dashboard {
-  readonly panels: readonly { title: string; targets?: readonly { expr: string; legendFormat: string }[] }[];
+  readonly panels: readonly Panel[];
   readonly templating: { list: readonly { name: string; query: string | { query: string } }[] };
 }
 
@@ -43,9 +51,10 @@ export function dashboardQueries(): DashboardQuery[] {
   const filled = (expr: string): string => expr.replaceAll(/\$__\w+/g, '5m').replaceAll(/\$\w+/g, '.*');
   return readdirSync(folder).flatMap((file) => {
     const { panels, templating } = JSON.parse(readFileSync(join(folder, file), 'utf8')) as Dashboard;
-    const ofPanels = panels.flatMap(({ title, targets = [] }) =>
-      targets.map(({ expr, legendFormat }) => ({
-        place: `${file}: ${title}`,
+    const ofPanels = panels.flatMap((panel) =>
+      (panel.targets ?? []).map(({ expr, legendFormat }) => ({
+        panel,
+        place: `${file}: ${panel.title}`,
         expr: filled(expr),
         labels: legendFormat.match(/(?<=\{\{)\w+/g) ?? [],
       })),

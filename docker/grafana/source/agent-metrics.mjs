@@ -4,6 +4,8 @@
  */
 import { byNode, counted, half, lasting, perSecond, RED_ABOVE_ZERO, stat, third } from '../panels.mjs';
 
+/** What a counter has grown by in the time range. It is unknown while no agent answers. */
+const inRange = (metric) => `sum(increase(${metric}[$__range])) and on () count(cluster_agent_lanes_open)`;
 const each = (expr) => [byNode(expr), '{{node_id}}'];
 const eachBy = (label, metric) => [
   byNode(`sum by (instance, ${label}) (rate(${metric}[$__rate_interval]))`),
@@ -39,7 +41,7 @@ export const dashboard = {
         stat('Frozen', 'Members whose event loop has been blocked for 0.7 s or longer. They get no traffic.', {
           unit: 'short',
           thresholds: RED_ABOVE_ZERO,
-          targets: [{ expr: 'count(cluster_agent_main_loop_lag_seconds >= 0.7) or vector(0)', legend: 'members' }],
+          targets: [{ expr: 'sum(cluster_agent_main_loop_lag_seconds >= bool 0.7)', legend: 'members' }],
         }),
         stat(
           'Heartbeats lost',
@@ -47,9 +49,7 @@ export const dashboard = {
           {
             unit: 'short',
             thresholds: RED_ABOVE_ZERO,
-            targets: [
-              { expr: 'sum(increase(cluster_heartbeats_missed_total[$__range]))', legend: 'beats', instant: true },
-            ],
+            targets: [{ expr: inRange('cluster_heartbeats_missed_total'), legend: 'beats' }],
           },
         ),
         stat('Lowest score', 'The lowest health score of any member, 0 to 100.', {
@@ -59,9 +59,7 @@ export const dashboard = {
         stat('Threads replaced', 'Restarts of the heartbeat thread in this time range.', {
           unit: 'short',
           thresholds: RED_ABOVE_ZERO,
-          targets: [
-            { expr: 'sum(increase(cluster_agent_worker_deaths_total[$__range]))', legend: 'threads', instant: true },
-          ],
+          targets: [{ expr: inRange('cluster_agent_worker_deaths_total'), legend: 'threads' }],
         }),
       ],
     },

@@ -10,6 +10,8 @@ import {
   stat,
   third,
   wideStat,
+  RED_ABOVE_ZERO,
+  withQuorum,
 } from '../panels.mjs';
 
 const COORDINATOR = 'service="coordinator", node_id=~"$coordinator"';
@@ -38,11 +40,11 @@ export const dashboard = {
       panels: [
         wideStat(
           'Detection ready',
-          'Coordinators that pass their self-check and can detect failures. Only the leader’s verdicts count.',
+          'Coordinators that pass their self-check, have a quorum, and can detect failures. Only the leader’s verdicts count.',
           {
             unit: 'bool_yes_no',
             thresholds: GREEN_ABOVE_ZERO,
-            targets: [{ expr: byNode('coordinator_judging', COORDINATOR), legend: '{{node_id}}' }],
+            targets: [{ expr: byNode('coordinator_judging * cluster_has_quorum', COORDINATOR), legend: '{{node_id}}' }],
           },
         ),
         wideStat('Leader', 'The coordinator that is the leader.', {
@@ -56,7 +58,7 @@ export const dashboard = {
         stat('Healthy', 'Members that are HEALTHY.', {
           unit: 'short',
           thresholds: GREEN_ABOVE_ZERO,
-          targets: [{ expr: 'max(cluster_healthy_nodes)', legend: 'healthy' }],
+          targets: [{ expr: withQuorum('max(cluster_healthy_nodes)'), legend: 'healthy' }],
         }),
         stat('Watchers', 'Open event streams, over all coordinators.', {
           unit: 'short',
@@ -64,11 +66,8 @@ export const dashboard = {
         }),
         stat('Never published', 'Changes that were dropped because the bus was unavailable for too long.', {
           unit: 'short',
-          thresholds: [
-            { color: 'green', value: null },
-            { color: 'red', value: 1 },
-          ],
-          targets: [{ expr: 'max(coordinator_outbox_dropped_changes)', legend: 'changes' }],
+          thresholds: RED_ABOVE_ZERO,
+          targets: [{ expr: withQuorum('max(coordinator_outbox_dropped_changes)'), legend: 'changes' }],
         }),
       ],
     },

@@ -11,6 +11,10 @@ import {
   RED_ABOVE_ZERO,
   stat,
   table,
+  asMainStat,
+  labelled,
+  nodeGraph,
+  withQuorum,
 } from '../panels.mjs';
 
 const SCORE = 'max by (member) (cluster_member_health_score{member=~"$member"})';
@@ -19,8 +23,40 @@ const SCORE_COLOURS = [
   { color: 'orange', value: 50 },
   { color: 'green', value: 80 },
 ];
+const MEMBER = 'member, member_service';
+const SCORES = `(${withQuorum(`max by (${MEMBER}) (cluster_member_health_score{member=~"$member"})`)})`;
+const SERVICES = `(${withQuorum('max by (member_service, state) (cluster_service_state) == 1')})`;
+/** The worst colour comes first, because `or` keeps the first series that it has for a member or service. */
+const MEMBER_NODES = labelled(
+  [
+    ['< 50', 'red'],
+    ['< 80', 'orange'],
+    ['>= 80', 'green'],
+  ]
+    .map(([bound, color]) => labelled(asMainStat(MEMBER, `round(${SCORES} ${bound})`), { color }))
+    .join(` or on (${MEMBER}) `),
+  { id: ['member_service', 'member'], title: ['member'] },
+);
+const SERVICE_NODES = labelled(
+  Object.entries({ down: 'red', impaired: 'orange', serving: 'green' })
+    .map(([state, color]) =>
+      labelled(`max by (member_service, state) (cluster_service_state{state="${state}"}) == 1`, { color }),
+    )
+    .join(' or on (member_service) '),
+  { id: ['member_service'], title: ['member_service'], mainstat: ['state'] },
+);
+/** Grafana draws nothing if an edge lacks one of its nodes. */
+const EDGES = labelled(`${SCORES} and on (member_service) ${SERVICES}`, {
+  id: ['member_service', 'member'],
+  source: ['member_service'],
+  target: ['member_service', 'member'],
+});
 const inStatus = (title, status, thresholds) =>
-  figure('short', thresholds)(title, `Members whose status is ${status}.`, `max(cluster_members{status="${status}"})`);
+  figure('short', thresholds)(
+    title,
+    `Members whose status is ${status}.`,
+    withQuorum(`max(cluster_members{status="${status}"})`),
+  );
 
 export const dashboard = {
   uid: 'muster-members',
@@ -40,21 +76,26 @@ export const dashboard = {
         figure('short', RED_ABOVE_ZERO)(
           'Damped',
           'Members that get no requests after repeated failures.',
-          'max(cluster_damped_nodes)',
+          withQuorum('max(cluster_damped_nodes)'),
         ),
       ],
     },
     {
       title: 'Topology',
       panels: [
+        nodeGraph(
+          'Services and their members',
+          'Each service with its state, and each live member with its health score. Empty while there is no quorum.',
+          `${MEMBER_NODES} or (${withQuorum(SERVICE_NODES)})`,
+          EDGES,
+        ),
         stat('Live members', 'The health score of each live member; the 60 lowest if there are more.', {
           width: 12,
           height: 8,
           unit: 'short',
-          sparkline: false,
           textMode: 'value_and_name',
           thresholds: SCORE_COLOURS,
-          targets: [{ expr: `sort(bottomk(60, ${SCORE}))`, legend: '{{member}}', instant: true }],
+          targets: [{ expr: withQuorum(`sort(bottomk(60, ${SCORE}))`), legend: '{{member}}' }],
         }),
         table('Processes', 'The services of Muster that Prometheus reaches, with their address and release.', {
           unit: 'short',

@@ -13,6 +13,7 @@ import {
   stat,
   third,
   wideStat,
+  withQuorum,
 } from '../panels.mjs';
 
 export const dashboard = {
@@ -31,12 +32,12 @@ export const dashboard = {
         stat('Healthy members', 'Members whose status is HEALTHY, as the coordinators count them.', {
           unit: 'short',
           thresholds: GREEN_ABOVE_ZERO,
-          targets: [{ expr: 'max(cluster_healthy_nodes)', legend: 'healthy' }],
+          targets: [{ expr: withQuorum('max(cluster_healthy_nodes)'), legend: 'healthy' }],
         }),
         stat('Down members', 'Members that are DOWN and have not come back.', {
           unit: 'short',
           thresholds: RED_ABOVE_ZERO,
-          targets: [{ expr: 'max(cluster_members{status="DOWN"})', legend: 'down' }],
+          targets: [{ expr: withQuorum('max(cluster_members{status="DOWN"})'), legend: 'down' }],
         }),
         wideStat(
           'Quorum',
@@ -45,8 +46,8 @@ export const dashboard = {
             unit: 'bool_yes_no',
             thresholds: GREEN_ABOVE_ZERO,
             targets: [
-              { expr: 'max(cluster_has_quorum)', legend: 'quorum' },
-              { expr: 'max(coordinator_judging)', legend: 'judging' },
+              { expr: 'max(cluster_has_quorum) or vector(0)', legend: 'quorum' },
+              { expr: 'max(coordinator_judging * cluster_has_quorum) or vector(0)', legend: 'judging' },
             ],
           },
         ),
@@ -54,7 +55,7 @@ export const dashboard = {
           unit: 'short',
           thresholds: RED_ABOVE_ZERO,
           targets: [
-            { expr: 'sum(increase(cluster_failures_detected_total[$__range]))', legend: 'failures', instant: true },
+            { expr: withQuorum('sum(increase(cluster_failures_detected_total[$__range]))'), legend: 'failures' },
           ],
         }),
         stat(

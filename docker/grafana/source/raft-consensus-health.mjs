@@ -28,11 +28,8 @@ export const dashboard = {
           'Who leads. Two names for longer than a scrape mean that one of them has not noticed yet that it was replaced.',
           {
             unit: 'short',
-            sparkline: false,
             textMode: 'name',
-            targets: [
-              { expr: byNode('coordinator_is_leader == 1', COORDINATOR), legend: '{{node_id}}', instant: true },
-            ],
+            targets: [{ expr: byNode('coordinator_is_leader == 1', COORDINATOR), legend: '{{node_id}}' }],
           },
         ),
         stat('Term', 'Term of the group. It grows with each election.', {
@@ -42,11 +39,10 @@ export const dashboard = {
         stat('Quorum', 'Whether changes can be committed, according to the voters.', {
           unit: 'bool_yes_no',
           thresholds: GREEN_ABOVE_ZERO,
-          targets: [{ expr: 'max(raft_has_quorum * raft_is_voter)', legend: 'quorum' }],
+          targets: [{ expr: 'max(raft_has_quorum * raft_is_voter) or vector(0)', legend: 'quorum' }],
         }),
         stat('Active voters', 'Coordinators with a vote that take part in Raft now.', {
           unit: 'short',
-          thresholds: GREEN_ABOVE_ZERO,
           targets: [{ expr: COUNTING, legend: 'voters' }],
         }),
         stat('Failure tolerance', 'How many coordinators can fail now without losing the quorum.', {
@@ -63,7 +59,6 @@ export const dashboard = {
             {
               expr: 'max(max_over_time(raft_term[$__range])) - min(min_over_time(raft_term[$__range]))',
               legend: 'terms',
-              instant: true,
             },
           ],
         }),

@@ -1,5 +1,17 @@
 /** The work of services, the calls that they make, and open problems. */
-import { counted, figure, lasting, perSecond, RED_ABOVE_ZERO, table, third } from '../panels.mjs';
+import {
+  counted,
+  figure,
+  lasting,
+  perSecond,
+  RED_ABOVE_ZERO,
+  table,
+  third,
+  asMainStat,
+  labelled,
+  nodeGraph,
+  withQuorum,
+} from '../panels.mjs';
 
 const SERVICE = 'member_service';
 const ROUTE = `${SERVICE}, route`;
@@ -49,7 +61,14 @@ const row = (title, panels) => ({
   title,
   panels: panels.map((one) => ({ ...one, targets: one.targets.map((target) => ({ ...target, interval: '30s' })) })),
 });
-const alarming = figure('short', RED_ABOVE_ZERO);
+const alarming = (title, description, expr) => figure('short', RED_ABOVE_ZERO)(title, description, withQuorum(expr));
+const CALL_RATES = asMainStat(CALL, `round(${rate(CALL, CALLS.all)} > 0, 0.1)`);
+const FAILING_CALLS = `${rate(CALL, CALLS.failed)} / ${rate(CALL, CALLS.all)} >= 0.1`;
+/** Grafana makes the nodes from the ends of the edges. A caller is named as a target is, so that both become one node. */
+const CALL_EDGES = labelled(
+  `${labelled(`${CALL_RATES} and on (${CALL}) ${FAILING_CALLS}`, { color: 'red' })} or on (${CALL}) ${labelled(CALL_RATES, { color: 'gray' })}`,
+  { kind: 'service', source: ['kind', SERVICE], id: [SERVICE, 'target'] },
+);
 const inState = (state) => `sum(max by (${SERVICE}) (cluster_service_state{state="${state}"}))`;
 
 export const dashboard = {
@@ -138,7 +157,14 @@ export const dashboard = {
         ),
       ),
     ]),
-    row('Calls to dependencies and services', mainPanels('target', CALL, CALLS)),
+    row('Calls to dependencies and services', [
+      nodeGraph(
+        'Who calls whom',
+        'An arrow is red if a tenth of its calls fail. Point at it for the calls each second.',
+        CALL_EDGES,
+      ),
+      ...mainPanels('target', CALL, CALLS),
+    ]),
     row('Limits', [
       share('Limits used', 'At 100%, further work is not measured, or is counted in an overflow series.', [
         'max by (limit) (coordinator_limit_used_ratio)',
