@@ -39,6 +39,11 @@ RUN node node_modules/ts7/bin/tsc -b apps/coordinator apps/producer apps/consume
  && install -D -m 644 /built/apps/cli/services/register.cjs /opt/muster/register.cjs \
  && find libs -path '*/dist/*' -type f ! -path '*/node_modules/*' ! -name '*.d.ts' ! -name '.tsbuildinfo' -exec cp --parents -t /built {} +
 
+FROM ${NODE_IMAGE} AS launcher
+RUN apt-get -qq update && apt-get -qq install -y --no-install-recommends gcc libc6-dev >/dev/null
+COPY docker/node-launcher.c /
+RUN gcc -static -Os -s -Wall -Werror -o /node /node-launcher.c
+
 FROM ${NODE_IMAGE}
 ARG VERSION
 LABEL org.opencontainers.image.title="muster" \
@@ -59,8 +64,9 @@ RUN ln -s /app/docker/muster.sh /usr/local/sbin/muster
 RUN ln -s /var/lib/muster .muster
 COPY --from=runtime-packages /app ./
 COPY --from=build /built ./
-# The agent's preload, for init containers and other images to copy.
+# The agent's preload, and a `node` that adds it to NODE_OPTIONS, for init containers and other images to copy.
 COPY --from=build /opt/muster /opt/muster
+COPY --from=launcher /node /opt/muster/node
 COPY apps/cli/bin ./apps/cli/bin
 COPY docker/access.sh docker/health-check.sh docker/muster.sh docker/secrets.mjs docker/start.sh ./docker/
 # The user `node`, by number: Kubernetes cannot check `runAsNonRoot` for a name.

@@ -26,6 +26,7 @@ test('the printed patch is a valid pod, which finds the image, token and coordin
     initContainers: [{ image: 'acme/muster:v7' }],
     containers: [{ name: 'billing' }],
   });
+  expect(template.spec.containers[0].env).not.toContainEqual(expect.objectContaining({ name: 'NODE_OPTIONS' }));
   for (const label of ['pod-template-hash', 'controller-revision-hash'])
     expect(template.spec.containers[0].env).toContainEqual({
       name: label.toUpperCase().replaceAll('-', '_'),

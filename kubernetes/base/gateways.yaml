@@ -68,12 +68,16 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
             - name: NODE_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
             - name: MUSTER_NODE_TAGS
-              value: host=$(NODE_NAME)
+              value: host=$(NODE_NAME),namespace=$(POD_NAMESPACE)
             - name: MUSTER_NODE_PROBE_PORT
               value: "7070"
             - name: MUSTER_ACCESS_ROLES_FILE

@@ -10,6 +10,7 @@ const OUT_MS_MAX = 10_000;
 const PROGRAM = `let status = 200;
 require('node:http').createServer(({ url }, response) => {
   if (url.startsWith('/status/')) return response.end(String((status = Number(url.slice(8)))));
+  if (url === '/options') return response.end(JSON.stringify(process.env.NODE_OPTIONS));
   if (url.startsWith('/fill')) return response.end('{}', () => setTimeout(() => Buffer.alloc(2 ** 30, 1), 100));
   response.writeHead(status).end('{}');
 }).listen(${PORT});
@@ -47,6 +48,12 @@ export const outlier = (installation: Installation, image: string): Promise<Harm
     const { namespace } = installation;
     const allReady = async (): Promise<void> =>
       assert.equal((await namespace.pods(PLAIN.outlier)).filter(isReady).length, 4);
+    const options = await namespace.read<string>(pods[0] ?? '', PORT, '/options');
+    assert.match(
+      options,
+      /^--enable-source-maps .*--require \/muster\/register\.cjs$/,
+      "the image's NODE_OPTIONS are lost",
+    );
     const one = await callWhileFailing(installation, PLAIN.outlier, pods.slice(0, 1));
     console.log(`        ${one.failed} of ${one.requests} requests got 500, the last after ${one.lastFailedMs} ms`);
     assert(one.failed > 0 && one.unanswered === 0 && one.lastFailedMs <= OUT_MS_MAX, JSON.stringify(one));

@@ -9,8 +9,15 @@ import { isIPv6 } from 'node:net';
 const { env } = process;
 const PASSWORDS = ['cluster-secret', 'operator-password', 'operator-salt', 'redis-password'];
 const ANSWER_MS_MAX = 30_000;
-/** The volumes of the coordinators outlive a release, and so do the tokens that services hold. */
-const KEEP = { 'helm.sh/resource-policy': 'keep', 'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false' };
+/**
+ * The Secret outlives a release, as the coordinators' volumes and the tokens that services hold do. Argo CD is also told
+ * not to compare it, because a resource that has the release's label and is not in Git would stay OutOfSync.
+ */
+const KEEP = {
+  'helm.sh/resource-policy': 'keep',
+  'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+  'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
+};
 
 const host = isIPv6(env.KUBERNETES_SERVICE_HOST) ? `[${env.KUBERNETES_SERVICE_HOST}]` : env.KUBERNETES_SERVICE_HOST;
 const api = env.API_URL ?? `https://${host}:${env.KUBERNETES_SERVICE_PORT}`;

@@ -1,4 +1,7 @@
-{{/* A strategic merge patch that makes the Node program of a Deployment or StatefulSet a member. */}}
+{{/*
+A strategic merge patch that makes the Node program of a Deployment or StatefulSet a member. It sets no NODE_OPTIONS,
+because that would replace those of the pod and of its image. A launcher that is first on the PATH appends to them.
+*/}}
 {{- define "muster.agentPatch" -}}
 spec:
   template:
@@ -13,14 +16,16 @@ spec:
       initContainers:
         - name: muster
           image: {{ include "muster.image" . | quote }}
-          command: [cp, -f, /opt/muster/register.cjs, /muster]
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command: [cp, -f, /opt/muster/register.cjs, /opt/muster/node, /muster]
           volumeMounts: [{ name: muster, mountPath: /muster }]
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
       containers:
         - name: my-service
-          volumeMounts: [{ name: muster, mountPath: /muster, readOnly: true }]
+          volumeMounts:
+            - { name: muster, mountPath: /muster, readOnly: true }
+            - { name: muster, mountPath: /usr/local/sbin/node, subPath: node, readOnly: true }
           env:
-            - { name: NODE_OPTIONS, value: --require /muster/register.cjs } # add the options that you have now
             - { name: MUSTER_SERVICE, value: my-service }
             {{- include "muster.patchEnv" . | nindent 12 }}
 {{- end }}

@@ -11,9 +11,14 @@ annotations:
   helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
 
-{{- define "muster.secretJobSpec" -}}
+{{/* The roles of each token, by its name, as JSON. */}}
+{{- define "muster.tokenRoles" -}}
 {{- $tokens := dict "metrics" "metrics" }}
 {{- range $name, $roles := .Values.secrets.tokens }}{{ if $roles }}{{ $_ := set $tokens $name $roles }}{{ end }}{{ end -}}
+{{ toJson $tokens }}
+{{- end }}
+
+{{- define "muster.secretJobSpec" -}}
 backoffLimit: 3
 # Without Helm nothing else deletes the Job, and the next `kubectl apply` must run it again.
 ttlSecondsAfterFinished: 120
@@ -36,7 +41,7 @@ template:
         command: [node, --input-type=module, --eval, {{ .Files.Get "files/write-secret.mjs" | toJson }}]
         env:
           - { name: SECRET, value: {{ dict "name" .Release.Name "labels" (include "muster.releaseLabels" . | fromYaml) | toJson | quote }} }
-          - { name: TOKENS, value: {{ toJson $tokens | quote }} }
+          - { name: TOKENS, value: {{ include "muster.tokenRoles" . | quote }} }
           - { name: API_FOLDER, value: /run/api }
           - { name: NODE_EXTRA_CA_CERTS, value: /run/api/ca.crt }
           - name: NAMESPACE
@@ -58,6 +63,13 @@ template:
 {{- if not .Values.secrets.existingSecret }}
 {{- $name := printf "%s-secret" .Release.Name }}
 {{- $spec := include "muster.secretJobSpec" . }}
+# Argo CD and `helm diff` may compare no hooks. This list shows them a change of tokens, and the sync then runs the Job.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "muster.metadata" (list . "tokens") | nindent 2 }}
+data: {{ include "muster.tokenRoles" . }}
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
