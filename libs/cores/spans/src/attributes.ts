@@ -41,6 +41,8 @@ const NAMES = {
   messageOperation: ['messaging.operation.type', 'messaging.operation'],
   messageStep: ['messaging.operation.name'],
   task: ['celery.task_name', 'rq.job.function'],
+  celeryTask: ['celery.task_name'],
+  taskState: ['celery.state'],
   retryReason: ['celery.retry.reason'],
   errorType: ['exception.type', 'error.type'],
   errorMessage: ['exception.message'],

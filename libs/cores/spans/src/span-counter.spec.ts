@@ -225,6 +225,33 @@ test.each([
   expect([counted, refused]).toEqual([failed, 1 - failed]);
 });
 
+const outcomeOf = (draft: Draft): string => {
+  const [{ failed, unknown, refused } = {}] = routesOf(new Program().run(draft));
+  return (failed && 'failed') || (unknown && 'unknown') || (refused && 'refused') || 'succeeded';
+};
+
+test.each([
+  [{ 'celery.task_name': 'a.b', 'celery.state': 'SUCCESS' }, 'succeeded'],
+  [{ 'celery.task_name': 'a.b', 'celery.state': 'IGNORED' }, 'succeeded'],
+  [{ 'celery.task_name': 'a.b', 'celery.state': 'FAILURE' }, 'refused'],
+  [{ 'celery.task_name': 'a.b', 'celery.state': 'REJECTED' }, 'unknown'],
+  [{ 'celery.task_name': 'a.b' }, 'failed'],
+  [{ 'rq.job.function': 'a.b' }, 'succeeded'],
+])('a task without an error, and with the attributes %j, counts as %s', (attributes, outcome) => {
+  expect(outcomeOf({ kind: 'consumer', attributes })).toBe(outcome);
+});
+
+test.each([
+  ['has let an exception pass', 0, 'opentelemetry/instrumentation/grpc/_server.py', 5, 'failed'],
+  ['has let one pass in asyncio', 0, 'opentelemetry/instrumentation/grpc/_aio_server.py', 5, 'failed'],
+  ['has caught and recorded one', 0, 'app/prices.py', 5, 'succeeded'],
+  ['has aborted with INVALID_ARGUMENT', 3, 'opentelemetry/instrumentation/grpc/_server.py', 5, 'refused'],
+  ['is cut off after streaming for long', 14, 'app/prices.py', 90_000, 'unknown'],
+])("Python's gRPC handler that %s is judged by the status that was sent", (_how, status, file, ms, outcome) => {
+  const exception = { type: 'KeyError', message: '1', stacktrace: `Traceback:\n  File "/${file}", line 1, in run\n` };
+  expect(outcomeOf(rpc({ 'rpc.grpc.status_code': status }, { kind: 'server', exception, ms }))).toBe(outcome);
+});
+
 test.each([
   ['(?P<event>[^/]+)/$', '/<event>/'],
   [String.raw`api/^devices/(?P<pk>[^/.)]+)\.(?P<format>(json|csv))/?$`, '/api/devices/<pk>.<format>/'],

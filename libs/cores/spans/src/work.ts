@@ -1,6 +1,6 @@
 /** Counts the span of a request or a message together with its calls, and links a failure to the call at fault. */
 import type { Results, Span } from '@muster/contracts';
-import { CountedWork, type Counter, type Evidence, Statuses, Totals } from '@muster/counting';
+import { CountedWork, type Counter, type Evidence, Statuses, Totals, UNKNOWN } from '@muster/counting';
 import type { Calls, CountedCall } from './calls.js';
 import type { SpanError } from './errors/span-error.js';
 import { readClient } from './reading/client.js';
@@ -26,11 +26,8 @@ export class Work {
   ) {}
 
   /** Counts the span of a request in the totals of the member. */
-  countInTotals({ kind, status, fault }: WorkSpan): void {
-    this.totals.observe(
-      fault === undefined ? 'succeeded' : 'failed',
-      kind === 'request' && status >= 500 ? status : undefined,
-    );
+  countInTotals({ kind, status, outcome }: WorkSpan): void {
+    this.totals.observe(outcome.is, kind === 'request' && status >= 500 ? status : undefined);
     this.statuses.add(status);
   }
 
@@ -42,7 +39,7 @@ export class Work {
     this.counter.routes.count(name, nowMs, work, { is: 'failed', failure });
   }
 
-  count(span: Span, { name, status, fault, isOpenEnded, topic }: WorkSpan, below: Below, nowMs: number): void {
+  count(span: Span, { name, status, outcome, isOpenEnded, topic }: WorkSpan, below: Below, nowMs: number): void {
     const { routes } = this.counter;
     const work = new CountedWork(nowMs - (span.endUnixMs - span.startUnixMs));
     work.client = readClient(span);
@@ -60,13 +57,16 @@ export class Work {
       this.noteOutcome(call, work, nowMs);
     }
     const { error } = below;
-    if (fault !== undefined) {
-      const failure = { class: error?.class ?? fault.class, code: fault.code ?? error?.code ?? error?.name ?? 'Error' };
+    if (outcome.is === 'failed') {
+      const failure = {
+        class: error?.class ?? outcome.class,
+        code: outcome.code ?? error?.code ?? error?.name ?? 'Error',
+      };
       const evidence = this.gatherEvidence(error, below.calls, nowMs);
       return routes.count(name, nowMs, work, { is: 'failed', failure: { ...failure, error }, evidence });
     }
     if (error !== undefined) this.counter.errors.addError({ source: 'thrown', error }, work, nowMs);
-    routes.count(name, nowMs, work, { is: 'succeeded', status });
+    routes.count(name, nowMs, work, outcome.is === 'unknown' ? UNKNOWN : { is: 'succeeded', status });
   }
 
   /** Counts a write, or the error of a call. The counts show a loss even if the work catches that error. */

@@ -126,6 +126,7 @@ export function formatRouteTitle(who: string, symptoms: RouteSymptoms): string {
 function formatOutcome(route: string, failure: Failures | undefined): string {
   const code = failure?.code ?? '';
   if (code === 'abandoned' || code === 'hung') return 'is timing out';
+  if (code === 'killed') return 'is killed before it ends';
   return isRequest(route) && /^\d{3}$/.test(code) ? `returns ${code}` : 'is failing';
 }
 

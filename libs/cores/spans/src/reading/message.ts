@@ -4,7 +4,7 @@ import { handlerOfQueue } from '@muster/counting';
 import { readText } from '../attributes.js';
 import { readPackage, type SpanError } from '../errors/span-error.js';
 import { PRINTABLE } from './route.js';
-import type { WorkSpan } from './work.js';
+import { failedWith, type WorkSpan } from './work.js';
 
 /** These instrumentations wrap the application's handler. Others only time the loop that polls, and see no error. */
 const WRAPS_HANDLER =
@@ -14,8 +14,8 @@ const PIKA = /^opentelemetry\.instrumentation\.pika\b/;
 /** In Java and JavaScript, `receive` is the poll, and the handler has a span of its own. */
 const RECEIVES_IN_POLL = /^(?:io\.opentelemetry\.|@opentelemetry\/)/;
 const HANDLING: ReadonlySet<unknown> = new Set(['process', 'receive']);
-/** A task that the application turns down counts like a request with this status. */
-const REFUSED = 400;
+/** A task that the application turns down counts like a request with the status 400. */
+const REFUSAL = { status: 400, outcome: { is: 'succeeded' } } as const;
 
 /** RQ catches the error of a job, so only this span below its consumer's has it. */
 export const isRunOfJob = ({ attributes }: Span): boolean =>
@@ -42,9 +42,28 @@ export function readMessage(
     topic: isTopic ? destination : undefined,
     wrapsHandler: task !== undefined || wrapsHandler({ attributes, scope }),
   } as const;
-  if (task !== undefined && !hasFailedCall && isDeliberate(error, task)) return { ...work, status: REFUSED };
+  if (task !== undefined && !hasFailedCall && isDeliberate(error, task)) return { ...work, ...REFUSAL };
   const hasFailed = hasError || (error !== undefined && isCaughtByQueue(attributes));
-  return hasFailed ? { ...work, fault: { code: undefined, class: 'other' } } : work;
+  return { ...work, ...(hasFailed ? { outcome: failedWith() } : readQuietEnd(attributes)) };
+}
+
+/** Reads how a message has ended whose span shows no error. Only Celery marks its successes, so only it needs a sign. */
+function readQuietEnd(attributes: SpanAttributes): Pick<WorkSpan, 'outcome'> & Partial<Pick<WorkSpan, 'status'>> {
+  if (readText(attributes, 'celeryTask') === undefined) return { outcome: { is: 'succeeded' } };
+  switch (readText(attributes, 'taskState')) {
+    // A task that hands its work to another one is ignored.
+    case 'SUCCESS':
+    case 'IGNORED':
+      return { outcome: { is: 'succeeded' } };
+    // A failure has no error status only if the task has declared its exception in `throws`.
+    case 'FAILURE':
+      return REFUSAL;
+    // Celery has ended the process before the task had a state, as it does at the hard time limit.
+    case undefined:
+      return { outcome: failedWith('killed') };
+    default:
+      return { outcome: { is: 'unknown' } };
+  }
 }
 
 /** True if the span of a failed task has no error status, as with every job of RQ and a task that Celery retries. */

@@ -7,13 +7,23 @@ import type { GoRoutes } from './go-routes.js';
 import { nameRoute } from './route.js';
 import { isHousekeeping, readRpcAnswer, readRpcMethod } from './rpc.js';
 
+/** How a span says that its work has ended. The class of a failure is that of the status alone. */
+export type SpanOutcome =
+  | { readonly is: 'succeeded' | 'unknown' }
+  | { readonly is: 'failed'; readonly code: string | undefined; readonly class: FailureClass };
+
+export const failedWith = (code?: string, failureClass: FailureClass = 'other'): SpanOutcome => ({
+  is: 'failed',
+  code,
+  class: failureClass,
+});
+
 export interface WorkSpan {
   readonly name: string;
   readonly kind: 'request' | 'rpc' | 'message';
-  /** The HTTP status of the answer. A message that has not failed has 200. */
+  /** The HTTP status of the answer. A message that was not refused has 200. */
   readonly status: number;
-  /** Is set if the work has failed. The class is that of the status alone. */
-  readonly fault?: { readonly code: string | undefined; readonly class: FailureClass } | undefined;
+  readonly outcome: SpanOutcome;
   /** True for a stream or a long poll, whose duration says nothing about the service. */
   readonly isOpenEnded?: boolean;
   readonly topic?: string | undefined;
@@ -25,6 +35,7 @@ const SWITCHING_PROTOCOLS = 101;
 const OWN_CHECK = 'muster-check';
 /** Only this library has its route in the name of the span. Others may put the raw path there. */
 const ROUTE_IS_IN_NAME = /\/otelhttp$/;
+const PYTHON_INTERCEPTOR = /opentelemetry[\\/]instrumentation[\\/]grpc[\\/]_(?:aio_)?server\.py/;
 const DJANGO = 'opentelemetry.instrumentation.django';
 
 /** Django makes an internal span of a request if another span is open, such as that of WSGI or of an earlier request. */
@@ -63,9 +74,9 @@ function readRequest(span: Span, error: SpanError | undefined, routes: GoRoutes)
     isOpenEnded: isWaitingUrl(url ?? ''),
   } as const;
   if (status !== undefined && status >= 500)
-    return { ...work, fault: { code: String(status), class: classOfStatus(status) ?? 'other' } };
-  if (hasSoundStatus(span, status, error)) return work;
-  return { ...work, fault: { code: error === undefined ? 'unanswered' : undefined, class: 'other' } };
+    return { ...work, outcome: failedWith(String(status), classOfStatus(status)) };
+  if (hasSoundStatus(span, status, error)) return { ...work, outcome: { is: 'succeeded' } };
+  return { ...work, outcome: failedWith(error === undefined ? 'unanswered' : undefined) };
 }
 
 /** Several libraries leave the default of 200 on the span of a handler that has thrown or panicked. */
@@ -84,12 +95,22 @@ function findRouteOfGo(span: Span, path: string, status: number | undefined, rou
   return routes.readName(span.name, path, status !== 404) ?? (mayHavePanicked ? routes.match(path) : undefined);
 }
 
-function readRpc({ attributes, hasError, startUnixMs, endUnixMs }: Span): WorkSpan | undefined {
+function readRpc(span: Span): WorkSpan | undefined {
+  const { attributes, hasError, startUnixMs, endUnixMs } = span;
   const method = readRpcMethod(attributes);
-  const { fault, status, isCancelled, isStream } = readRpcAnswer(attributes, hasError, endUnixMs - startUnixMs);
-  if (method === undefined || isHousekeeping(method) || isCancelled) return undefined;
-  const work = { name: `handler ${method}`, kind: 'rpc' } as const;
-  if (isStream) return { ...work, status: 200, isOpenEnded: true };
-  if (fault === undefined) return { ...work, status };
-  return { ...work, status: 500, fault: { code: fault, class: fault === 'DEADLINE_EXCEEDED' ? 'timeout' : 'other' } };
+  const answer = readRpcAnswer(attributes, hasError, endUnixMs - startUnixMs);
+  if (method === undefined || isHousekeeping(method) || answer.isCancelled) return undefined;
+  const work = { name: `handler ${method}`, kind: 'rpc', isOpenEnded: answer.isStream } as const;
+  const fault = answer.status === 200 && hasRaisedInPython(span) ? 'UNKNOWN' : answer.fault;
+  if (fault === undefined) return { ...work, status: answer.status, outcome: { is: 'succeeded' } };
+  // A stream that has served for long and is then cut off may have delivered all that its caller wanted.
+  if (answer.isStream) return { ...work, status: 200, outcome: { is: 'unknown' } };
+  return { ...work, status: 500, outcome: failedWith(fault, fault === 'DEADLINE_EXCEEDED' ? 'timeout' : 'other') };
 }
+
+/**
+ * True if an exception has left a Python handler. Its span keeps the status OK, although gRPC then sends UNKNOWN. An
+ * exception that the handler has caught and recorded itself has not passed through the instrumentation.
+ */
+const hasRaisedInPython = ({ events }: Span): boolean =>
+  events.some(({ attributes }) => PYTHON_INTERCEPTOR.test(String(attributes.get('exception.stacktrace'))));

@@ -108,7 +108,7 @@ describe('a worker', () => {
   });
   const task = (table = 'letters'): Draft => ({
     kind: 'consumer',
-    attributes: { 'celery.task_name': 'post.send', 'messaging.destination': 'celery' },
+    attributes: { 'celery.task_name': 'post.send', 'celery.state': 'SUCCESS', 'messaging.destination': 'celery' },
     children: [query(table)],
   });
 
