@@ -15,6 +15,7 @@ import { type BenchReport, toTable } from './report.js';
 import type { ScaleOptions } from './scale/scale.js';
 import { addOverloadBenchmark } from './overload/commands.js';
 import { addPagingBenchmarks } from './paging/commands.js';
+import { addServerBenchmark } from './server/commands.js';
 import { addShopBenchmarks } from './shop/commands.js';
 import { addWideBenchmark } from './wide/commands.js';
 import { runInsideWithKafka } from './with-kafka.js';
@@ -213,6 +214,7 @@ program
 addShopBenchmarks(program, count, print);
 addPagingBenchmarks(program, count, print);
 addOverloadBenchmark(program, count, print);
+addServerBenchmark(program, count, someOf, print);
 
 program
   .command('heartbeats')

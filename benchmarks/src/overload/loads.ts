@@ -1,11 +1,10 @@
 /** The kinds of overload. */
-import { once } from 'node:events';
-import { join } from 'node:path';
-import { type Member, membersOfZone, ROOT, type Seat } from '@muster/test-cluster';
-import { Cable, launch } from '@muster/testing';
+import { type Member, membersOfZone, type Seat } from '@muster/test-cluster';
+import { Cable } from '@muster/testing';
 import { busyLoops } from '../busy-loops.js';
 import type { FloodRates } from './flood-main.js';
-import { type Stage, WAIT_MS_MAX } from './stage.js';
+import { flood } from './flood.js';
+import type { Stage } from './stage.js';
 
 type End = () => void | Promise<FloodRates | void>;
 
@@ -16,7 +15,6 @@ export interface Load {
   begin(stage: Stage, leader: Seat, victims: readonly Member[]): End | Promise<End>;
 }
 
-const FLOOD_PROGRAM = join(ROOT, 'benchmarks', 'dist', 'overload', 'flood-main.js');
 /** They share one thread, which has to open all lanes and answer all probes within a probe's time limit. */
 const RECONNECTING_COUNT = 50;
 
@@ -31,18 +29,6 @@ function throttle(processes: readonly Pick<Member, 'pause' | 'resume'>[], runMs:
   return () => {
     clearTimeout(timer);
     for (const one of processes) one.resume();
-  };
-}
-
-async function flood(url: string): Promise<End> {
-  const args = [FLOOD_PROGRAM, `${url}/cluster/status`, '10'];
-  const child = launch(process.execPath, args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
-  const message = (): Promise<unknown[]> => once(child, 'message', { signal: AbortSignal.timeout(WAIT_MS_MAX) });
-  await message();
-  return async () => {
-    child.send('report');
-    const [rates] = await message().finally(() => child.kill('SIGKILL'));
-    return rates as FloodRates;
   };
 }
 
