@@ -51,7 +51,7 @@ LABEL org.opencontainers.image.title="muster" \
       org.opencontainers.image.description="Watches your services and Kafka consumers, and sends one message that names the cause when something fails or slows down" \
       org.opencontainers.image.licenses="Apache-2.0"
 WORKDIR /app
-ENV NODE_ENV=production NODE_OPTIONS="--enable-source-maps --disable-warning=TimeoutNegativeWarning" MUSTER_NODE_DATA_DIR=/var/lib/muster
+ENV NODE_ENV=production NODE_OPTIONS="--disable-warning=TimeoutNegativeWarning" MUSTER_NODE_DATA_DIR=/var/lib/muster
 # As under `npm start`. Otherwise glibc keeps tens of MiB that threads and large buffers have freed.
 ENV MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=131072
 # Where `muster server` listens unless it is told otherwise.

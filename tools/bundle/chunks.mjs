@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 
 /** Packages that are required inside a function. A bundler would put them in the chunk of their caller. */
-const ON_DEMAND = /^(yaml|light-my-request|@fastify\/(ajv|fast-json-stringify)-compiler)$/;
+const ON_DEMAND = /^(yaml|kafkajs|light-my-request|@fastify\/(ajv|fast-json-stringify)-compiler)$/;
 
 /** A rolldown plugin. */
 export const chunking = (root) => ({

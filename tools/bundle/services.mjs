@@ -15,6 +15,7 @@ import { packagesIn } from '../release/licences.mjs';
 import { bundlePreload } from '../release/preload-bundle.mjs';
 import { adaptations } from './adapt.mjs';
 import { chunking } from './chunks.mjs';
+import { writeOrigins } from './origins.mjs';
 
 const PROGRAMS = {
   muster: 'apps/cli/dist/main.js',
@@ -76,6 +77,7 @@ export async function bundleServices(root, folder) {
     chunkFileNames: '[name]-[hash].js',
   });
   await bundle.close();
+  writeOrigins(part, output);
   copyParts(root, part);
   await bundlePreload(root, join(part, 'register.cjs'));
   writePrograms(

@@ -1,5 +1,5 @@
 /**
- * Loaded before the program of every child of `muster up` (`node --import`): when the parent is gone, however it went,
+ * Loaded before the program of every child of `muster up` (`node --require`): when the parent is gone, however it went,
  * the kernel closes our stdin, and the child stops as if it had been asked to. Without this a `kill -9` of `muster up`
  * would leave a cluster that nobody owns.
  */

@@ -1,25 +1,27 @@
 /**
- * Makes stack traces name our source files instead of chunks. A source map is read when a trace first needs it;
- * `--enable-source-maps` would read all of them at the start.
+ * Makes stack traces name our source files instead of chunks. Node formats the stack of every error, also of those that
+ * nobody logs, so only the lines in a trace are decoded. A whole source map would take 0.1 s and 20 MB for a service.
  */
 'use strict';
 const { readFileSync } = require('node:fs');
 const { SourceMap } = require('node:module');
 
-/** Decoded maps take megabytes, so the garbage collector may drop them. */
-const maps = new Map();
+/** The lines of the files that `../origins.mjs` writes. The garbage collector may drop them. */
+const tables = new Map();
 
-function mapOf(file) {
-  const map = maps.get(file)?.deref() ?? new SourceMap(JSON.parse(readFileSync(`${file}.map`, 'utf8')));
-  maps.set(file, new WeakRef(map));
-  return map;
+function tableOf(file) {
+  const table = tables.get(file)?.deref() ?? readFileSync(`${file}.origins`, 'utf8').split('\n');
+  tables.set(file, new WeakRef(table));
+  return table;
 }
 
 /** `line` and `column` count from 1. Null for third-party code, which has no mappings. */
 function originOf(file, line, column) {
   try {
-    const entry = mapOf(file).findEntry(line - 1, column - 1);
-    if (entry.generatedLine !== line - 1 || entry.originalSource === undefined) return null;
+    const table = tableOf(file);
+    if (!table[line]) return null;
+    const entry = new SourceMap({ sources: JSON.parse(table[0]), mappings: table[line] }).findEntry(0, column - 1);
+    if (entry.originalSource === undefined) return null;
     return `${entry.originalSource}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
   } catch {
     return null;

@@ -6,7 +6,6 @@
  * Node's compile cache is off: it is written on exit, which cannot be cut short by a shutdown deadline.
  */
 export const NODE_ARGS = [
-  '--enable-source-maps',
   '--max-semi-space-size=1',
   // With so little to collect, waking helper threads costs more than they save.
   '--no-parallel-scavenge',

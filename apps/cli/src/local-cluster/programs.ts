@@ -7,8 +7,8 @@ export type Program = 'cli' | 'coordinator' | 'producer' | 'consumer' | 'gateway
 export interface Programs {
   /** Path of what Node is to run. */
   readonly pathOf: (program: Program) => string;
-  /** URL of the module to preload into every program. */
-  readonly parentGuard: string;
+  /** Options of Node for every program. They tie it to its parent, and make its stack traces name our sources. */
+  readonly nodeArgs: readonly string[];
 }
 
 /** `from` is the URL of this module, or of the bundle that contains it. */
@@ -17,10 +17,11 @@ export function programsAt(from = import.meta.url): Programs {
   return existsSync(at('./coordinator.js'))
     ? {
         pathOf: (program) => at(program === 'cli' ? './muster.js' : `./${program}.js`),
-        parentGuard: new URL('./parent-guard.js', from).href,
+        // A bundle maps its stack traces itself, because `--enable-source-maps` keeps all maps decoded in memory.
+        nodeArgs: ['--require', at('./parent-guard.js')],
       }
     : {
         pathOf: (program) => at(`../../../${program}/dist/main.js`),
-        parentGuard: new URL('../parent-guard.js', from).href,
+        nodeArgs: ['--enable-source-maps', '--require', at('../parent-guard.js')],
       };
 }

@@ -39,7 +39,7 @@ export class BackendReads implements ConsistentReads {
       [READ_HEADERS.ageMs]: String(Math.round(Math.min(view.ageMs(), Number.MAX_SAFE_INTEGER))),
       [READ_HEADERS.servedBy]: nodeId,
     };
-    return { statusCode: 200, headers, body: this.answer(url, consistency) };
+    return { statusCode: 200, headers, body: await this.answer(url, consistency) };
   }
 
   async perform(path: string, { body }: ActionRequest): Promise<ConsistentAnswer> {
@@ -58,13 +58,15 @@ export class BackendReads implements ConsistentReads {
     this.options.close();
   }
 
-  private answer(url: URL, consistency: Consistency): object {
+  private async answer(url: URL, consistency: Consistency): Promise<object> {
     const { view, cluster, nodeId } = this.options;
     const status = view.status();
     if (status === null)
       throw new AppError('VIEW_UNKNOWN', `this gateway knows nothing of the cluster yet: ${view.readiness().detail}`, {
         statusCode: 503,
       });
+    if (url.pathname === '/cluster/problems')
+      return (await import('../view/own-problems.js')).problemsFrom(status, null);
     const source = { name: cluster, founding: null };
     const overview = overviewWithoutCoordinators(url.pathname + url.search, status, () =>
       onwardPage(source, view.members, { since: view.members.forgottenIndex, limit: Number.MAX_SAFE_INTEGER }),

@@ -10,7 +10,6 @@ import { type CoordinatorsView, type PastEvents, pastEventsSchema, raftStatusSch
 import { AppError, isLoopback } from '@muster/service-host';
 import type { ActionRequest, ConsistentAnswer, ConsistentReads } from '../view/consistent-reads.js';
 import type { MembershipView } from '../view/membership-view.js';
-import { problemsFrom } from '../view/overview-answers.js';
 import type { StoredEvents } from './stored-events.js';
 
 export interface OverviewReadsOptions {
@@ -99,6 +98,7 @@ export class OverviewReads implements ConsistentReads {
     });
     if (answer !== null && answer.statusCode !== 503) return answer;
     if (answer?.body instanceof Readable) answer.body.resume();
+    const { problemsFrom } = await import('../view/own-problems.js');
     return { statusCode: 200, headers: {}, body: problemsFrom(status, nodeId) };
   }
 

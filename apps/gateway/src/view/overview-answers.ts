@@ -1,12 +1,10 @@
 /** Derives past events, history and the state of services from the retained events and the current members. Pure. */
-import { redactStored } from '@muster/base';
 import { historyOf, minutesOf, pageOf, pastQuery, type PastQuery, refuseForeign, type Turn } from '@muster/cluster-api';
 import { MemberReports, withAbandonedGroups } from '@muster/consumption';
 import {
   type ClusterEvent,
   type ClusterHistory,
   type ClusterLeases,
-  type ClusterProblems,
   type ClusterServices,
   type ClusterStatus,
   type CoordinatorsView,
@@ -14,7 +12,6 @@ import {
   type PastEvents,
 } from '@muster/contracts';
 import { servicesOf } from '@muster/membership';
-import { problemsOfView, redacted } from '@muster/problems';
 import { AppError } from '@muster/service-host';
 
 /** All retained events, oldest first. */
@@ -37,16 +34,6 @@ export const servicesFrom = ({ hasQuorum, membership, brakes }: ClusterStatus): 
   services: servicesOf(Object.values(membership), brakes),
 });
 
-/** `seenBy`: the name of this gateway; null in a cluster without coordinators. */
-export function problemsFrom(status: ClusterStatus, seenBy: string | null): ClusterProblems {
-  const groups = new MemberReports(Object.values(status.membership)).merged([]);
-  const nowUnixMs = Date.now();
-  const answer = problemsOfView({ status, groups, nowUnixMs, seenBy });
-  const measuredAtUnixMs = Math.max(0, Math.round(nowUnixMs - status.ageMs));
-  const problems = answer.problems.map((problem) => ({ ...redacted(problem, redactStored), measuredAtUnixMs }));
-  return { ...answer, problems };
-}
-
 /** Answers the queries that gateways without coordinators support; null for others. `path` includes the query. */
 export function overviewWithoutCoordinators(path: string, status: ClusterStatus, kept: () => Kept): object | null {
   switch (path.replace(/\?.*$/s, '')) {
@@ -58,8 +45,6 @@ export function overviewWithoutCoordinators(path: string, status: ClusterStatus,
     }
     case '/cluster/services':
       return servicesFrom(status);
-    case '/cluster/problems':
-      return problemsFrom(status, null);
     case '/cluster/problems/history':
     case '/cluster/problems/record':
       throw new AppError('CONFLICT', 'the history of problems needs coordinators, and this cluster has none', {

@@ -11,8 +11,11 @@ import { z } from 'zod';
 
 export type ReadMessage = WatchMessage | { readonly kind: 'unreadable'; readonly reason: string };
 
-const messageSchema = z.compile(watchMessageSchema);
-const readingsSchema = z.compile(z.array(pulseSchema));
+/** Compiling the schemas takes about 0.3 s and 10 MiB, which pays only for the messages of a hundred members or more. */
+const COMPILED_FROM_CHARACTERS = 64 * 1024;
+const compile = () => ({ message: z.compile(watchMessageSchema), readings: z.compile(z.array(pulseSchema)) });
+let compiledOnce: ReturnType<typeof compile> | undefined;
+const compiled = (): ReturnType<typeof compile> => (compiledOnce ??= compile());
 /** The readings of about 500 members. */
 const SLICE_CHARACTERS = 256 * 1024;
 const LIST_OPENING = '"pulses":[';
@@ -22,7 +25,8 @@ const BETWEEN_READINGS = '},{"nodeId":';
 export function readMessage(text: string): ReadMessage {
   const json = jsonIn(text);
   if (json === undefined) return { kind: 'unreadable', reason: `not JSON: ${text.slice(0, 80)}` };
-  const parsed = messageSchema.safeParse(json);
+  const schema = text.length < COMPILED_FROM_CHARACTERS ? watchMessageSchema : compiled().message;
+  const parsed = schema.safeParse(json);
   return parsed.success
     ? upgradeWatchMessage(parsed.data)
     : { kind: 'unreadable', reason: describeIssues(parsed.error).slice(0, 300) };
@@ -43,7 +47,7 @@ export async function readLongPulse(text: string): Promise<ReadMessage> {
   for (let from = start; from < end;) {
     const between = text.indexOf(BETWEEN_READINGS, from + SLICE_CHARACTERS);
     const comma = between === -1 ? end : between + 1;
-    const readings = readingsSchema.safeParse(jsonIn(`[${text.slice(from, comma)}]`));
+    const readings = compiled().readings.safeParse(jsonIn(`[${text.slice(from, comma)}]`));
     if (!readings.success) return readMessage(text);
     for (const reading of readings.data) pulse.pulses.push(reading);
     from = comma + 1;

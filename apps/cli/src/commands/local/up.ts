@@ -162,7 +162,7 @@ async function runCluster(context: CliContext, running: Running): Promise<ExitCo
   const cluster = new LocalCluster({
     specs,
     nodePath: process.execPath,
-    nodeArgs: [...NODE_ARGS, '--import', programs.parentGuard],
+    nodeArgs: [...NODE_ARGS, ...programs.nodeArgs],
     env: childEnvironment(running.env),
     logsFolder: join(home, 'logs'),
     listener: {

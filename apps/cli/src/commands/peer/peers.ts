@@ -71,8 +71,7 @@ async function runOne(
   const child = spawn(
     process.execPath,
     [
-      '--import',
-      programs.parentGuard,
+      ...programs.nodeArgs,
       programs.pathOf('cli'),
       'peer',
       name,

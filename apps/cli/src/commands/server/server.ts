@@ -120,7 +120,7 @@ async function supervise(
   const cluster = new LocalCluster({
     specs: [coordinator, gateway],
     nodePath: process.execPath,
-    nodeArgs: [...NODE_ARGS, '--import', programs.parentGuard],
+    nodeArgs: [...NODE_ARGS, ...programs.nodeArgs],
     env: { ...MEMORY_SETTINGS, ...settings.env },
     logsFolder: null,
     listener: {
