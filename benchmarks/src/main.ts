@@ -115,7 +115,7 @@ addOtherProgramBenchmarks(program, count, print);
 program
   .command('leases')
   .description(
-    'holders killed and stopped, with Consul, etcd and Redlock beside; changes of leader; CPU of many leases',
+    'holders killed and stopped, with Consul, etcd, Redlock and PostgreSQL beside; changes of leader; CPU of many leases',
   )
   .option('--only <parts>', 'holders, leaders or cost', someOf(['holders', 'leaders', 'cost']), [])
   .option('--trials <n>', 'of each harm to a holder', count, 10)

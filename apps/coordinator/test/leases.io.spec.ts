@@ -4,10 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Agent, type AgentOptions, type Lease } from '@muster/agent';
 import { clusterLeasesSchema, isMemberEvent, LEASE_WAIT_MS_MAX, type LeaseView } from '@muster/contracts';
-import { eventually, until } from '@muster/testing';
+import { hasAbstractSockets } from '@muster/net';
+import { eventually, TestProcess, until } from '@muster/testing';
 import { endAll, start } from '../testing/coordinator-app.js';
 import { CoordinatorTrio, TRIO_SECRET } from '../testing/coordinator-trio.js';
 
+const AGENT = join(import.meta.dirname, '../../../libs/sdk/agent/dist/index.js');
 const LIMIT_MS = 90_000;
 /** Longer than any test: a lease that moves on was freed, and did not expire. */
 const LONG = { ttlMs: 600_000 };
@@ -98,6 +100,44 @@ describe('with three coordinators', () => {
       const leader = await trio.leader();
       await trio.until(leader, holder.nodeId, status);
       expect((await viewAt(leader.url, status))?.holder?.freeInMs).toBeGreaterThan(LONG.ttlMs - LIMIT_MS);
+    },
+    LIMIT_MS,
+  );
+
+  test(
+    'a fenced lease passes on when its holder only refuses connections, but not to a caller that checks no token',
+    async () => {
+      const [a, b] = await Promise.all([member('fenced-a'), member('fenced-b')]);
+      const first = await a.lease('fenced', { ...LONG, fenced: true });
+      const waiting = b.lease('fenced', { ...LONG, fenced: true });
+      a.stop();
+      const second = await waiting;
+      expect(second.token).toBeGreaterThan(first.token);
+      await second.release();
+      expect(await b.tryLease('fenced')).toBeNull();
+    },
+    LIMIT_MS,
+  );
+
+  test.each(hasAbstractSockets() ? ['linux'] : [])(
+    'on %s, the coordinators on its host see a killed holder end, and free only the leases that a crash may free',
+    async () => {
+      const options = { nodeId: 'killed', service: 'billing', coordinators: trio.urls(), probe: false, logger: false };
+      const program = `
+        const agent = new (require(${JSON.stringify(AGENT)}).Agent)(${JSON.stringify(options)});
+        const terms = ${JSON.stringify(LONG)};
+        Promise.all([agent.lease('seen', terms), agent.lease('kept', { ...terms, freeOnCrash: false })]).then(() => console.log('holds'));
+        setInterval(() => {}, 1000);`;
+      const holder = new TestProcess(process.execPath, ['-e', program]);
+      const { url } = await trio.leader();
+      try {
+        await until('it holds both', () => holder.output.includes('holds'));
+        expect((await viewAt(url, 'seen'))?.holder).toMatchObject({ nodeId: 'killed', state: 'held' });
+      } finally {
+        await holder.kill();
+      }
+      await until('the first is free', async () => (await viewAt(url, 'seen'))?.last?.cause === 'crashed');
+      expect((await viewAt(url, 'kept'))?.holder).toMatchObject({ nodeId: 'killed', state: 'held' });
     },
     LIMIT_MS,
   );

@@ -42,7 +42,7 @@ export const PARTS = {
   leases: {
     command: 'leases --only holders --trials 9',
     smokeCommand: 'leases --only holders --trials 1',
-    minutesMax: 5,
+    minutesMax: 7,
     programs: ['consul', 'etcd', 'redis-server'],
   },
   programs: {

@@ -20,8 +20,15 @@ interface Stage {
   readonly takenMs: ReadonlyMap<string, number>;
 }
 
-/** Seconds from one `kill -9` until each lease has a new holder. */
-export function afterKill(variant: Variant, leases: number): Promise<number[]> {
+/** Seconds from `kill -9` until a lease has a new holder, for each trial. */
+export async function afterKill(variant: Variant, trials: number): Promise<number[]> {
+  if (variant.isPrompt !== true) return afterOneKill(variant, trials);
+  const seconds: number[] = [];
+  while (seconds.length < trials) seconds.push(...(await afterOneKill(variant, 1)));
+  return seconds;
+}
+
+function afterOneKill(variant: Variant, leases: number): Promise<number[]> {
   return staged(variant, leases, async ({ holder, takenMs }) => {
     const killedMs = performance.now();
     holder.signal('SIGKILL');

@@ -1,4 +1,4 @@
-/** Leases: the time from a crash to a new holder, pauses, changes of the leader, and cost. Consul, etcd and Redlock beside. */
+/** Leases: the time from a crash to a new holder, pauses, changes of the leader, and cost. Consul, etcd, Redlock and PostgreSQL beside. */
 import { loadavg } from 'node:os';
 import { CoordinatorGroup } from '@muster/test-cluster';
 import { findServer } from '@muster/test-servers';
@@ -50,18 +50,29 @@ export async function leases(options: LeasesOptions): Promise<BenchReport> {
 }
 
 async function harmedHolders(group: CoordinatorGroup, trials: number, conditions: Conditions): Promise<BenchResult[]> {
-  const ours: Variant = { system: 'muster', label: 'Muster', urls: group.urls, ttlMs: TTL_MS, renewMs: TTL_MS / 3 };
+  const muster = { system: 'muster', urls: group.urls, ttlMs: TTL_MS, renewMs: TTL_MS / 3 } as const;
+  const ours: Variant[] = [
+    { ...muster, label: 'Muster, with a witness', isPrompt: true },
+    { ...muster, label: 'Muster, fenced, no witness', isPrompt: true, hasNoWitness: true, fenced: true },
+    { ...muster, label: 'Muster, no witness', hasNoWitness: true },
+  ];
   const stops: Stop[] = [];
   try {
-    const variants = [ours, ...(await startPeers(stops, conditions))];
+    const variants = [...ours, ...(await startPeers(stops, conditions))];
     printLine('leases: holders are killed');
-    const seconds = await Promise.all(variants.map((variant) => afterKill(variant, trials)));
+    const seconds = new Map<Variant, number[]>();
+    const measure = async (variant: Variant): Promise<unknown> =>
+      seconds.set(variant, await afterKill(variant, trials));
+    // These run alone and first, because the deaths of many members make the brake hold back a verdict.
+    for (const variant of variants.filter(({ isPrompt }) => isPrompt)) await measure(variant);
+    await Promise.all(variants.filter((variant) => !seconds.has(variant)).map(measure));
     printLine('leases: holders are stopped');
     const kept = await Promise.all(variants.map((variant) => keptThroughStop(variant, trials)));
-    return variants.flatMap(({ label, peer }, at) => {
+    return variants.flatMap((variant, at) => {
+      const { label, peer } = variant;
       const row = { case: label, ...(peer !== undefined && { peer }) };
       return [
-        { ...row, metric: 'kill -9 to a new holder', unit: 's', ...spread(seconds[at]!) },
+        { ...row, metric: 'kill -9 to a new holder', unit: 's', ...spread(seconds.get(variant)!) },
         { ...row, metric: `kept through a stop of ${STOP_MS / 1000} s`, unit: 'leases', n: trials, value: kept[at]! },
       ];
     });
@@ -98,6 +109,13 @@ async function startPeers(stops: Stop[], conditions: Conditions): Promise<Varian
     stops.push(() => redis.stop());
     const peer = `redlock ${packageVersion('redlock')}`;
     for (const ttlS of [30, 1]) add({ system: 'redlock', urls: [redis.url], peer }, ttlS);
+  }
+  const postgres = await findServer('postgres', { env: process.env });
+  conditions['postgres'] = postgres.found ? 'one server' : `no PostgreSQL: ${postgres.reasons.join('; ')}`;
+  if (postgres.found) {
+    stops.push(() => postgres.stop());
+    const names = { label: 'PostgreSQL, advisory lock', peer: 'PostgreSQL' };
+    variants.push({ system: 'postgres', ...names, urls: [postgres.url], ttlMs: 0, renewMs: 0, isPrompt: true });
   }
   return variants;
 }

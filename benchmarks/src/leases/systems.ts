@@ -4,14 +4,20 @@ import { createRequire } from 'node:module';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Agent } from '@muster/agent';
 import { Redis } from 'ioredis';
+import { Client } from 'pg';
 
 export interface Variant {
-  readonly system: 'muster' | 'consul' | 'etcd' | 'redlock';
+  readonly system: 'muster' | 'consul' | 'etcd' | 'redlock' | 'postgres';
   readonly label: string;
   readonly peer?: string;
   readonly urls: readonly string[];
   readonly ttlMs: number;
   readonly renewMs: number;
+  /** It follows a kill at once, so each trial needs a kill of its own. */
+  readonly isPrompt?: boolean;
+  /** Muster's holder runs in a worker thread, for which nobody is a witness. */
+  readonly hasNoWitness?: boolean;
+  readonly fenced?: boolean;
   /** Consul's `LockDelay`; its default if absent. */
   readonly lockDelay?: string;
 }
@@ -32,16 +38,16 @@ const CONSUL_RETRY_MS = 100;
 
 /** Resolves when this caller holds the lease. */
 export function contend(variant: Variant, contest: Contest): Promise<void> {
-  return { muster, consul, etcd, redlock }[variant.system](variant, contest);
+  return { muster, consul, etcd, redlock, postgres }[variant.system](variant, contest);
 }
 
-async function muster({ urls, ttlMs }: Variant, { name, onLost, signal }: Contest): Promise<void> {
+async function muster({ urls, ttlMs, fenced }: Variant, { name, onLost, signal }: Contest): Promise<void> {
   const nodeId = `contender-${randomUUID()}`;
   const probe = { host: '127.0.0.1' };
   const agent = new Agent({ nodeId, service: 'contenders', coordinators: urls, probe, logger: false });
   signal.addEventListener('abort', () => agent.stop());
   await agent.start();
-  (await agent.lease(name, { ttlMs })).signal.addEventListener('abort', onLost);
+  (await agent.lease(name, { ttlMs, fenced })).signal.addEventListener('abort', onLost);
 }
 
 async function consul({ urls: [url], ttlMs, renewMs, lockDelay }: Variant, contest: Contest): Promise<void> {
@@ -74,6 +80,14 @@ async function redlock({ urls, ttlMs, renewMs }: Variant, contest: Contest): Pro
     const lock = await locks.lock(contest.name, ttlMs).catch(() => null);
     if (lock !== null) return void renew(renewMs, () => lock.extend(ttlMs), contest);
   }
+}
+
+/** An advisory lock lasts as long as its connection, and is never renewed. */
+async function postgres({ urls: [connectionString] }: Variant, { name, onLost, signal }: Contest): Promise<void> {
+  const client = new Client({ connectionString }).on('error', onLost);
+  signal.addEventListener('abort', () => void client.end());
+  await client.connect();
+  await client.query('SELECT pg_advisory_lock(hashtext($1))', [name]);
 }
 
 async function renew(everyMs: number, once: () => Promise<unknown>, { onLost, signal }: Contest): Promise<void> {

@@ -1,16 +1,19 @@
 /** Connects the keeper of leases to this coordinator's log, events and metrics. */
 import { LogThrottle, type Timers } from '@muster/base';
 import { withoutSecretsInProse } from '@muster/config';
-import type { ClusterLeases, Logger } from '@muster/contracts';
+import type { ClusterLeases, LeaseRequest, Logger } from '@muster/contracts';
 import { type JobView, type LeaseChange, eventTextOf, pauseText, type ScriptView } from '@muster/leases';
-import { LeaseKeeper, LeaseWaits } from '@muster/leasing';
+import { hostSockets, KeeperWitness, LeaseKeeper, type LeaseTransport, LeaseWaits } from '@muster/leasing';
 import { roleOf } from '@muster/membership';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { Cluster } from '../agreement/cluster.js';
 import type { LeaseSettings } from './settings.js';
 
 export interface LeasesOptions {
+  readonly nodeId: string;
   readonly cluster: Cluster;
+  /** For the reports of this coordinator as a witness, while another one leads. */
+  readonly toLeader: Pick<LeaseTransport, 'steps'>;
   readonly settings: LeaseSettings;
   readonly metrics: Registry;
   readonly logger: Logger;
@@ -20,18 +23,20 @@ export interface LeasesOptions {
 /** Rate limit of events. Per window, a lease emits one for grants after a release, and a holder one per slot. */
 const EVENT_WINDOW_MS = 10_000;
 const HOLDER_SLOTS = [1, 2, 3, 4, 5];
+const REPORT_MS_MAX = 2000;
 
 export class Leases {
   readonly keeper: LeaseKeeper;
   readonly waits: LeaseWaits;
   isClosed = false;
+  private readonly witness: KeeperWitness;
   private readonly routine = new LogThrottle(EVENT_WINDOW_MS);
   private readonly slots = new LogThrottle(EVENT_WINDOW_MS);
   private readonly granted: Counter;
   private readonly ended: Counter<'cause'>;
 
   constructor(private readonly options: LeasesOptions) {
-    const { cluster, settings, metrics, timers } = options;
+    const { nodeId: ownId, cluster, settings, metrics, timers } = options;
     const state = cluster.leases;
     this.keeper = new LeaseKeeper({
       state,
@@ -46,12 +51,15 @@ export class Leases {
         leaderState: () => cluster.leaderState(),
         onLeaderState: (listener) => cluster.onLeaderState(listener),
         group: () => cluster.founding,
+        stateVersion: () => cluster.stateVersion,
         async propose(command) {
           const proposed = await cluster.propose(command);
           return proposed.kind === 'applied' ? (proposed.outcome.leases ?? null) : null;
         },
       },
     });
+    const send = (request: LeaseRequest): Promise<boolean> => this.sendReport(request);
+    this.witness = new KeeperWitness({ nodeId: ownId, state, sockets: hostSockets, timers, send });
     const waits = (this.waits = new LeaseWaits(state, timers));
     cluster.onLeaderState(() => waits.wakeAll());
     state.listen((changes) => this.emit(changes ?? []));
@@ -101,8 +109,17 @@ export class Leases {
 
   close(): void {
     this.isClosed = true;
+    this.witness.close();
     this.keeper.close();
     this.waits.wakeAll();
+  }
+
+  private async sendReport(request: LeaseRequest): Promise<boolean> {
+    const { cluster, toLeader } = this.options;
+    const answering = cluster.leaderState().isLeader
+      ? this.keeper.perform(request)
+      : toLeader.steps(request, REPORT_MS_MAX);
+    return (await answering.catch(() => null)) !== null;
   }
 
   /** Only the leader counts and emits events, so that each change appears once. */

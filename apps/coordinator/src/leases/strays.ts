@@ -15,15 +15,18 @@ export async function withoutStrays(
 ): Promise<Results> {
   const reason = refusalOf(request, membership);
   if (reason === null) return perform(request);
-  const released = await perform({ ...request, steps: request.steps.filter(({ kind }) => kind === 'release') });
-  if (released === null) return null;
-  const rest = [...released];
-  const resultOf = ({ kind }: LeaseStep): LeaseResult => {
-    if (kind === 'acquire') return { kind: 'later', reason, retryInMs: RETRY_MS };
-    return (kind === 'release' ? rest.shift() : undefined) ?? { kind: 'lost', reason };
+  const passed = await perform({ ...request, steps: request.steps.filter(isHarmless) });
+  if (passed === null) return null;
+  const rest = [...passed];
+  const resultOf = (step: LeaseStep): LeaseResult => {
+    if (step.kind === 'acquire') return { kind: 'later', reason, retryInMs: RETRY_MS };
+    return (isHarmless(step) ? rest.shift() : undefined) ?? { kind: 'lost', reason };
   };
   return request.steps.map(resultOf);
 }
+
+/** A witness may be a coordinator, which names no environment. */
+const isHarmless = ({ kind }: LeaseStep): boolean => kind === 'release' || kind === 'witness';
 
 /** The caller's own word counts first, because it may ask before it has joined, or never join. */
 function refusalOf(

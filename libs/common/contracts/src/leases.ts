@@ -13,6 +13,8 @@ export const JOB_ERROR_LENGTH_MAX = 1000;
 const name = z.string().min(1).max(LEASE_NAME_LENGTH_MAX);
 const id = z.string().min(1).max(256);
 const token = z.int().min(1);
+/** A socket that one process keeps until it ends. The part before the dot names its host and network namespace. */
+const lifeline = z.string().regex(/^\w{1,32}\.[\w-]{1,64}$/);
 const durationMs = z.int().min(0).max(LEASE_TTL_MS_MAX);
 const ttlMs = z.int().min(1).max(LEASE_TTL_MS_MAX);
 
@@ -62,6 +64,8 @@ export const leaseStepSchema = z.discriminatedUnion('kind', [
     ttlMs,
     /** Time from the holder's proven exit until the lease is free. Null: only its time to live frees it. */
     afterCrashMs: durationMs.nullable().default(null),
+    /** The caller checks the token wherever it writes, so the verdict `crashed` needs no proof of the exit. */
+    isFenced: z.boolean().optional(),
     status,
   }),
   /** The lease then ends `ttlMs` from now, which may be earlier than before. */
@@ -75,6 +79,8 @@ export const leaseStepSchema = z.discriminatedUnion('kind', [
     status,
     run: runResultSchema.optional(),
   }),
+  /** The caller was connected to this lifeline, and has then found its name free. */
+  z.object({ kind: z.literal('witness'), name, lifeline }),
 ]);
 export type LeaseStep = z.infer<typeof leaseStepSchema>;
 
@@ -84,6 +90,8 @@ export const leaseRequestSchema = z.object({
   ...caller,
   /** The incarnation of the member that holds the lease in its own process. Without it, no crash frees the lease. */
   incarnation: incarnationSchema.optional(),
+  /** The caller's own lifeline, by which witnesses on its host see it end. */
+  lifeline: lifeline.optional(),
   /** The environment that the caller names. Default: that of its member. */
   environment: z.string().max(256).optional(),
   /** The `group` of the last answer that the caller got. */
@@ -94,8 +102,8 @@ export type LeaseRequest = z.infer<typeof leaseRequestSchema>;
 
 export const leaseResultSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('granted'), token }),
-  /** Another owner holds the lease, with that token. */
-  z.object({ kind: z.literal('held'), token, nodeId: z.string() }),
+  /** Another owner holds the lease, with that token. With a `lifeline`, the caller may be its witness. */
+  z.object({ kind: z.literal('held'), token, nodeId: z.string(), lifeline: lifeline.optional() }),
   /** The lease cannot be granted at the moment. */
   z.object({ kind: z.literal('later'), reason: z.string(), retryInMs: z.int().min(0) }),
   /** A limit is reached. */
@@ -103,6 +111,8 @@ export const leaseResultSchema = z.discriminatedUnion('kind', [
   /** `successor` names a healthy member if the holder is impaired. The holder should then end its work and release. */
   z.object({ kind: z.literal('renewed'), successor: z.string().optional() }),
   z.object({ kind: z.literal('released') }),
+  /** The answer to a witness. */
+  z.object({ kind: z.literal('noted') }),
   /** The owner does not hold the lease. */
   z.object({ kind: z.literal('lost'), reason: z.string() }),
 ]);

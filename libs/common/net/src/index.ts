@@ -1,3 +1,4 @@
+export { abstractPath, hasAbstractSockets, knowsAbstractNames, listenAbstract } from './abstract-sockets.js';
 export { ClientTls, type ClientTlsOptions, type TlsConnectOptions } from './client-tls.js';
 export { BUSY_CONNECTIONS, CONNECT_TIMEOUT, type ConnectLimit, limitConnect, ownShortageOf } from './connect-limit.js';
 export { connectionFault } from './connection-fault.js';

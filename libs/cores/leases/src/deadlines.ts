@@ -3,7 +3,7 @@
  * which is never before the holder sent it. Every coordinator does so, and a new leader therefore neither shortens a
  * lease nor begins it anew.
  */
-import type { Holding, LeaderStep, LeaseChange } from './lease.js';
+import type { Fence, Holding, LeaderStep, LeaseChange } from './lease.js';
 import type { LeaseTable } from './lease-table.js';
 
 export interface DeadlineRules {
@@ -19,6 +19,8 @@ interface Timed {
   readonly crashedMs: number;
   /** Infinity unless the holder itself has told this coordinator that its process ends. */
   readonly exitReportedMs: number;
+  /** Infinity unless a witness has seen the holder's process end. */
+  readonly witnessedMs: number;
 }
 
 /** A lease that has gone without a renewal for this long has its remaining time written to the log. */
@@ -28,6 +30,9 @@ export class Deadlines {
   private timed = new Map<number, Timed>();
   private pause: { readonly index: number; readonly endMs: number } | null = null;
   private earliestMs = Infinity;
+  private fences: readonly Fence[] = [];
+  /** When each fence ends, by its token. */
+  private fenceEndsMs = new Map<number, number>();
 
   constructor(private readonly rules: DeadlineRules) {}
 
@@ -45,13 +50,14 @@ export class Deadlines {
   }
 
   /** Call after each entry that touched the table. */
-  follow({ pause }: LeaseTable, changes: readonly LeaseChange[], nowMs: number): void {
+  follow({ pause, fences }: LeaseTable, changes: readonly LeaseChange[], nowMs: number): void {
     for (const { before, lease } of changes) {
       if (lease.holding !== null) this.note(lease.holding, this.timed.get(lease.holding.token), nowMs);
       else if (before !== null) this.timed.delete(before.token);
     }
     if (pause?.index !== this.pause?.index)
       this.pause = pause && { index: pause.index, endMs: nowMs + this.rules.pauseMs };
+    if (fences !== this.fences) this.timeFences(fences, nowMs);
   }
 
   /** The lease still waits for the verdict `crashed`, because a process sends its report just before it ends. */
@@ -77,15 +83,27 @@ export class Deadlines {
     if (this.pause !== null && this.pause.endMs <= nowMs) steps.push({ kind: 'resume', index: this.pause.index });
     if (nowMs < this.earliestMs) return steps;
     this.earliestMs = Infinity;
+    for (const [token, endMs] of this.fenceEndsMs) {
+      this.earliestMs = Math.min(this.earliestMs, endMs);
+      if (endMs <= nowMs) steps.push({ kind: 'unfence', token });
+    }
     for (const timed of this.timed.values()) {
       const { token, renewal, ttlMs } = timed.holding;
       const dueMs = this.dueMs(timed);
       this.earliestMs = Math.min(this.earliestMs, dueMs);
-      if (this.endMs(timed) <= nowMs) steps.push({ kind: 'expire', token, renewal });
+      const fenceMs = Math.ceil(this.safeEndMs(timed) - nowMs);
+      if (this.endMs(timed) <= nowMs) steps.push({ kind: 'expire', token, renewal, ...(fenceMs > 0 && { fenceMs }) });
       else if (dueMs <= nowMs)
         steps.push({ kind: 'shorten', token, renewal, ttlMs: Math.ceil(timed.renewedMs + ttlMs - nowMs) });
     }
     return steps;
+  }
+
+  private timeFences(fences: readonly Fence[], nowMs: number): void {
+    const known = this.fenceEndsMs;
+    this.fences = fences;
+    this.fenceEndsMs = new Map(fences.map(({ token, forMs }) => [token, known.get(token) ?? nowMs + forMs]));
+    for (const endMs of this.fenceEndsMs.values()) this.earliestMs = Math.min(this.earliestMs, endMs);
   }
 
   private note(holding: Holding, known: Timed | undefined, nowMs: number): void {
@@ -94,6 +112,7 @@ export class Deadlines {
       renewedMs: known?.holding.renewal === holding.renewal ? known.renewedMs : nowMs,
       crashedMs: holding.state === 'crashed' ? Math.min(known?.crashedMs ?? Infinity, nowMs) : Infinity,
       exitReportedMs: known?.exitReportedMs ?? Infinity,
+      witnessedMs: holding.isWitnessed ? Math.min(known?.witnessedMs ?? Infinity, nowMs) : Infinity,
     });
   }
 
@@ -106,10 +125,16 @@ export class Deadlines {
     return Math.min(timed.renewedMs + timed.holding.ttlMs, this.earlyEndMs(timed));
   }
 
+  /** The end of the lease if it were not fenced. */
+  private safeEndMs(timed: Timed): number {
+    return Math.min(timed.renewedMs + timed.holding.ttlMs, this.earlyEndMs(timed, false));
+  }
+
   /** Counts from the later of verdict and report, because a firewall may have caused the verdict long before the exit. */
-  private earlyEndMs({ holding: { afterCrashMs }, crashedMs, exitReportedMs }: Timed): number {
-    const endedMs = this.rules.freeOnCrash ? crashedMs : Math.max(crashedMs, exitReportedMs);
-    return afterCrashMs === null ? Infinity : endedMs + afterCrashMs;
+  private earlyEndMs(timed: Timed, isFenced = timed.holding.isFenced === true): number {
+    const { holding, crashedMs, exitReportedMs, witnessedMs } = timed;
+    const endedMs = this.rules.freeOnCrash || isFenced ? crashedMs : Math.max(crashedMs, exitReportedMs);
+    return holding.afterCrashMs === null ? Infinity : Math.min(endedMs, witnessedMs) + holding.afterCrashMs;
   }
 
   private dueMs(timed: Timed): number {

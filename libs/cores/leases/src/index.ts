@@ -15,6 +15,7 @@ export {
   type MembershipChange,
   type SavedLeases,
   type StaleTerm,
+  WITNESSES_FROM,
 } from './lease.js';
 export { LeaseTable } from './lease-table.js';
 export { FAILURE_THRESHOLD_DEFAULT, RunHistory } from './run-history.js';

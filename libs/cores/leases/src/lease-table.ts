@@ -4,6 +4,7 @@
  */
 import type { LeaseEnd, LeaseResult } from '@muster/contracts';
 import {
+  type Fence,
   type HolderStep,
   type Holding,
   keyOf,
@@ -19,8 +20,9 @@ import {
   type Pause,
   type SavedLeases,
   type StaleTerm,
+  type WitnessStep,
 } from './lease.js';
-import { lostText, pauseText } from './texts.js';
+import { fenceText, lostText, pauseText } from './texts.js';
 
 export interface Applied {
   readonly kind: 'applied';
@@ -40,7 +42,8 @@ interface At {
 export const FREE_KEPT_MAX = 100;
 /** Tokens also follow the wall clock, so they keep growing after the counter is lost, provided the clocks are right. */
 const TOKENS_PER_MS = 1024;
-const PAUSED_RETRY_MS = 1000;
+const LATER_RETRY_MS = 1000;
+const NO_FENCES: readonly Fence[] = [];
 
 const EMPTY: LeasesSnapshot = { group: null, lastToken: 0, pause: null, leases: [] };
 
@@ -68,6 +71,11 @@ export class LeaseTable {
 
   get pause(): Pause | null {
     return this.head.pause;
+  }
+
+  /** The same array until a fence is added or removed. */
+  get fences(): readonly Fence[] {
+    return this.head.fences ?? NO_FENCES;
   }
 
   get heldCount(): number {
@@ -98,7 +106,15 @@ export class LeaseTable {
   /** The answer to every acquisition during a pause. */
   paused(): LeaseResult | null {
     const { pause } = this.head;
-    return pause === null ? null : { kind: 'later', reason: pauseText(pause), retryInMs: PAUSED_RETRY_MS };
+    return pause === null ? null : { kind: 'later', reason: pauseText(pause), retryInMs: LATER_RETRY_MS };
+  }
+
+  /** The answer to a caller that checks no token, while a fenced holder may still be at work; otherwise null. */
+  fencedOff({ service, name, use, isFenced }: Step<'acquire'>): LeaseResult | null {
+    const fence = isFenced ? undefined : this.fences.find((each) => each.service === service && each.name === name);
+    if (fence === undefined) return null;
+    if (use !== 'lead') return { kind: 'held', token: fence.token, nodeId: fence.nodeId };
+    return { kind: 'later', reason: fenceText(fence), retryInMs: LATER_RETRY_MS };
   }
 
   apply(command: LeasesCommand, { index, term }: LogPosition): Applied | StaleTerm {
@@ -155,18 +171,34 @@ export class LeaseTable {
       this.head = { ...this.head, pause: this.pause ?? { index: at.index, cause: 'refounded' } };
     else if (step.kind === 'resume') {
       if (this.pause?.index === step.index) this.head = { ...this.head, pause: null };
-    } else {
+    } else if (step.kind === 'unfence') this.setFences(this.fences.filter(({ token }) => token !== step.token));
+    else {
       const lease = this.byToken.get(step.token);
       if (lease?.holding.renewal !== step.renewal) return;
-      const { state } = lease.holding;
       if (step.kind === 'shorten') this.update(lease, { ttlMs: step.ttlMs, renewal: at.index });
-      else this.end(lease, state === 'held' ? 'expired' : state, at);
+      else this.expire(lease, step.fenceMs, at);
     }
+  }
+
+  private expire(lease: Held, fenceMs: number | undefined, at: At): void {
+    const { service, name } = lease;
+    const { state, nodeId, token } = lease.holding;
+    if (fenceMs !== undefined) this.setFences([...this.fences, { service, name, nodeId, token, forMs: fenceMs }]);
+    this.end(lease, state === 'held' ? 'expired' : state, at);
+  }
+
+  private setFences(fences: readonly Fence[]): void {
+    const { fences: _, ...head } = this.head;
+    this.head = fences.length === 0 ? head : { ...head, fences };
   }
 
   private take(step: HolderStep, limits: LeaseLimits, at: At): LeaseResult {
     const known = this.lease(step);
     if (step.kind === 'acquire') return this.acquire(step, known, limits, at);
+    if (step.kind === 'witness') {
+      if (isNewsAbout(known, step)) this.update(known, { state: 'crashed', isWitnessed: true });
+      return { kind: 'noted' };
+    }
     if (!isHeldBy(known, step.owner)) return { kind: 'lost', reason: lostText(known, step.nodeId) };
     if (step.kind === 'renew') {
       this.renew(known, step, at);
@@ -188,15 +220,16 @@ export class LeaseTable {
       return { kind: 'granted', token: known.holding.token };
     }
     const { holding: other = null, last = null } = known ?? {};
-    if (other !== null) return { kind: 'held', token: other.token, nodeId: other.nodeId };
+    if (other !== null) return heldResultOf(other);
     if (last?.requestId === requestId && last.cause === 'released')
       return { kind: 'lost', reason: lostText(known, nodeId) };
-    const refusal = this.paused() ?? this.beyond(limits, service);
+    const refusal = this.paused() ?? this.fencedOff(step) ?? this.beyond(limits, service);
     if (refusal !== null) return refusal;
     const token = Math.max(this.lastToken + 1, Math.floor(at.atUnixMs) * TOKENS_PER_MS);
     this.head = { ...this.head, lastToken: token };
     const times = { sinceUnixMs: at.atUnixMs, renewal: at.index, ttlMs, afterCrashMs };
-    const holding: Holding = { owner, requestId, nodeId, incarnation, token, state: 'held', ...times };
+    const safeguards = { ...(step.isFenced && { isFenced: true as const }), ...lifelineOf(step, afterCrashMs) };
+    const holding: Holding = { owner, requestId, nodeId, incarnation, token, state: 'held', ...times, ...safeguards };
     this.change(null, { service, name, use, holding, last });
     return { kind: 'granted', token };
   }
@@ -212,8 +245,12 @@ export class LeaseTable {
     return { kind: 'refused', reason: `${totalMax} leases are held in the cluster already: ${advice} leases.totalMax` };
   }
 
-  private renew(lease: Held, { nodeId, incarnation, ttlMs }: Step<'renew' | 'acquire'>, { index }: At): void {
-    this.update(lease, { state: 'held', nodeId, incarnation, ttlMs, renewal: index });
+  /** Another process may renew with the same owner, so what was known about the earlier process is dropped. */
+  private renew(lease: Held, step: Step<'renew' | 'acquire'>, { index }: At): void {
+    const { nodeId, incarnation, ttlMs } = step;
+    const { lifeline: _, isWitnessed: __, ...kept } = lease.holding;
+    const renewed = { state: 'held', nodeId, incarnation, ttlMs, renewal: index } as const;
+    this.change(lease.holding, { ...lease, holding: { ...kept, ...renewed, ...lifelineOf(step, kept.afterCrashMs) } });
   }
 
   private update(lease: Held, change: Partial<Holding>): void {
@@ -258,4 +295,18 @@ export class LeaseTable {
 
 export function isHeldBy(lease: Lease | undefined, owner: string): lease is Held {
   return lease?.holding?.owner === owner && lease.holding.state !== 'released';
+}
+
+/** Whether the witness tells of the very process that holds the lease, and is the first to do so. */
+export function isNewsAbout(lease: Lease | undefined, { lifeline }: WitnessStep): lease is Held {
+  return lease?.holding?.lifeline === lifeline && lease.holding.state !== 'released' && !lease.holding.isWitnessed;
+}
+
+export function heldResultOf({ token, nodeId, lifeline }: Holding): LeaseResult {
+  return { kind: 'held', token, nodeId, ...(lifeline !== undefined && { lifeline }) };
+}
+
+/** A lease that no crash frees gets no lifeline, and so no witness. */
+function lifelineOf({ lifeline }: HolderStep, afterCrashMs: number | null): Pick<Holding, 'lifeline'> {
+  return lifeline === undefined || afterCrashMs === null ? {} : { lifeline };
 }

@@ -3,6 +3,8 @@ import type { LeaseEnd, LeaseStep, LeaseUse, MemberRecord } from '@muster/contra
 
 /** The state version from which the agreed state has leases. */
 export const LEASES_FROM = 4;
+/** The state version from which it has lifelines, the reports of witnesses, and fenced leases. */
+export const WITNESSES_FROM = 7;
 
 export interface Holding {
   readonly owner: string;
@@ -17,6 +19,12 @@ export interface Holding {
   readonly renewal: number;
   readonly ttlMs: number;
   readonly afterCrashMs: number | null;
+  /** The holder checks the token wherever it writes. */
+  readonly isFenced?: true;
+  /** That of the process which sent the last renewal. Absent if no crash frees the lease. */
+  readonly lifeline?: string;
+  /** A witness has seen that process end. */
+  readonly isWitnessed?: true;
 }
 
 export interface Loss extends Pick<Holding, 'requestId' | 'nodeId' | 'token' | 'sinceUnixMs'> {
@@ -44,11 +52,24 @@ export interface Pause {
   readonly cause: 'restored' | 'recovered' | 'refounded';
 }
 
-export type HolderStep = LeaseStep & Pick<Holding, 'nodeId' | 'incarnation'> & Pick<LeaseKey, 'service'>;
+/**
+ * A fenced holder has lost its lease without proof of its exit, and may still be at work. For `forMs`, only callers
+ * that check the token get the lease, because nothing would keep the two apart otherwise.
+ */
+export interface Fence extends LeaseKey, Pick<Holding, 'nodeId' | 'token'> {
+  readonly forMs: number;
+}
+
+type Caller = Pick<Holding, 'nodeId' | 'incarnation' | 'lifeline'> & Pick<LeaseKey, 'service'>;
+export type HolderStep = LeaseStep & Caller;
+export type WitnessStep = Extract<HolderStep, { kind: 'witness' }>;
+/** A step of a caller that has the lease or wants it. */
+export type OwnerStep = Exclude<HolderStep, WitnessStep>;
 
 /** A step about a holding names the renewal that the leader saw, and does nothing after a later one. */
 export type LeaderStep =
-  | { readonly kind: 'expire'; readonly token: number; readonly renewal: number }
+  | { readonly kind: 'expire'; readonly token: number; readonly renewal: number; readonly fenceMs?: number }
+  | { readonly kind: 'unfence'; readonly token: number }
   /** Records what is left of a long time to live, so that a restart of the coordinators does not begin it anew. */
   | { readonly kind: 'shorten'; readonly token: number; readonly renewal: number; readonly ttlMs: number }
   | { readonly kind: 'pause' }
@@ -100,6 +121,8 @@ export interface SavedLeases {
 
 export interface LeasesSnapshot extends SavedLeases {
   readonly pause: Pause | null;
+  /** Absent while there is none. */
+  readonly fences?: readonly Fence[];
   /** The free leases of each service are in the order in which they became free. */
   readonly leases: readonly Lease[];
 }

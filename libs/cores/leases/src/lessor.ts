@@ -1,8 +1,16 @@
 /** What one coordinator adds to the agreed table: its deadlines, and as leader the order of waiters and their status. */
 import type { ExitReport, LeaseRequest, LeaseResult, LeaseView } from '@muster/contracts';
 import { type DeadlineRules, Deadlines } from './deadlines.js';
-import { type HolderStep, keyOf, type LeaderStep, type Lease, type LeaseChange } from './lease.js';
-import { isHeldBy, type LeaseTable } from './lease-table.js';
+import {
+  type HolderStep,
+  keyOf,
+  type LeaderStep,
+  type Lease,
+  type LeaseChange,
+  type OwnerStep,
+  WITNESSES_FROM,
+} from './lease.js';
+import { heldResultOf, isHeldBy, isNewsAbout, type LeaseTable } from './lease-table.js';
 import { ScriptRuns, type ScriptView } from './script-runs.js';
 import { DEFERRED, type JobView, type Serves, Succession } from './succession.js';
 import { Turns } from './turns.js';
@@ -17,12 +25,25 @@ const NEW_LEADER_MS = 3000;
 /** After an election all holders renew at once, and one log entry for each would overload the leader. */
 const BRIEF_GATHER_MS = 40;
 
-export function stepsOf({ service, nodeId, incarnation, steps }: LeaseRequest): HolderStep[] {
-  return steps.map((step) => ({ ...step, service, nodeId, incarnation: incarnation ?? null }));
+/** Below `WITNESSES_FROM`, lifelines and fencing are left out, because earlier releases would not store them. */
+export function stepsOf(request: LeaseRequest, stateVersion: number): HolderStep[] {
+  const { service, nodeId, incarnation = null, lifeline, steps } = request;
+  if (stateVersion >= WITNESSES_FROM)
+    return steps.map((step) => ({
+      ...(lifeline !== undefined && { lifeline }),
+      ...step,
+      service,
+      nodeId,
+      incarnation,
+    }));
+  return steps
+    .map((step) => (step.kind === 'acquire' ? { ...step, isFenced: undefined } : step))
+    .map((step) => ({ ...step, service, nodeId, incarnation }));
 }
 
 /** Strips the status and the result of a run, which are not part of the agreed state. */
 export function forLog(step: HolderStep): HolderStep {
+  if (step.kind === 'witness') return step;
   const agreed = { ...step };
   delete agreed.status;
   if (agreed.kind === 'release') delete agreed.run;
@@ -100,10 +121,16 @@ export class Lessor {
   }
 
   /**
-   * Notes the status of the caller. Answers a waiter that cannot have the lease now, without an entry of the log; null
-   * for any other step. A deposed leader may be wrong here, which costs a waiter only time.
+   * Answers a step that needs no entry of the log; null for any other. A deposed leader may be wrong here, which costs a
+   * waiter only time.
    */
   screen(step: HolderStep, nowMs: number): LeaseResult | null {
+    if (step.kind !== 'witness') return this.screenOwner(step, nowMs);
+    return isNewsAbout(this.table().lease(step), step) ? null : { kind: 'noted' };
+  }
+
+  /** Notes the status of the caller, and answers a waiter that cannot have the lease now. */
+  private screenOwner(step: OwnerStep, nowMs: number): LeaseResult | null {
     this.succession.observe(step, nowMs);
     this.scripts.observe(step, nowMs);
     if (step.kind !== 'acquire' || step.use === 'tick') return null;
@@ -113,8 +140,9 @@ export class Lessor {
     const holding = lease?.holding ?? null;
     if (isHeldBy(lease, step.owner)) return null;
     this.turns.join(keyOf(step), step.owner);
-    if (holding !== null) return { kind: 'held', token: holding.token, nodeId: holding.nodeId };
-    if (table.pause !== null) return table.paused();
+    if (holding !== null) return heldResultOf(holding);
+    const hindrance = table.paused() ?? table.fencedOff(step);
+    if (hindrance !== null) return hindrance;
     if (this.succession.mustDefer(step, nowMs)) return DEFERRED;
     if (this.turns.mayTake(keyOf(step), step.owner, nowMs)) return null;
     return { kind: 'later', reason: 'another instance has waited longer', retryInMs: TURN_RETRY_MS };
@@ -133,7 +161,8 @@ export class Lessor {
 
   /** The agreed result of a step, with the advice to give way if that is due. */
   advised(step: HolderStep, result: LeaseResult, nowMs: number): LeaseResult {
-    const successor = result.kind === 'renewed' ? this.succession.successorOf(step, nowMs) : null;
+    const successor =
+      step.kind === 'renew' && result.kind === 'renewed' ? this.succession.successorOf(step, nowMs) : null;
     return successor === null ? result : { kind: 'renewed', successor };
   }
 

@@ -3,7 +3,7 @@
  * knows of the one before it, so the leader counts for them, in its memory.
  */
 import type { JobFailure, LeaseResult } from '@muster/contracts';
-import { type HolderStep, keyOf, type LeaseKey } from './lease.js';
+import { type OwnerStep, keyOf, type LeaseKey } from './lease.js';
 import { isHeldBy, type LeaseTable } from './lease-table.js';
 import { RARE_GAP_MS } from './run-history.js';
 import { DEFERRED, FIT_HEAD_START_MS } from './succession.js';
@@ -47,7 +47,7 @@ export class ScriptRuns {
   constructor(private readonly table: () => LeaseTable) {}
 
   /** Call for each step, before it is applied. */
-  observe(step: HolderStep, nowMs: number): void {
+  observe(step: OwnerStep, nowMs: number): void {
     if (step.kind !== 'release' || step.run === undefined) return;
     const { service, name, nodeId, owner } = step;
     const key = keyOf(step);
@@ -73,7 +73,7 @@ export class ScriptRuns {
   }
 
   /** Gives other nodes a head start over one whose runs keep failing. Null if the step may go ahead. */
-  defer(step: HolderStep, nowMs: number): LeaseResult | null {
+  defer(step: OwnerStep, nowMs: number): LeaseResult | null {
     const script = this.scripts.get(keyOf(step));
     const host = script?.hosts.get(step.nodeId);
     if (script === undefined || host === undefined || host.failedCount < script.failureThreshold) return null;

@@ -3,7 +3,7 @@
  * which jobs keep failing. It only advises. A lease still ends by its release, so no mistake here makes two holders.
  */
 import type { CandidateStatus, JobFailure, LeaseResult } from '@muster/contracts';
-import { type HolderStep, keyOf, type LeaseKey } from './lease.js';
+import { type OwnerStep, keyOf, type LeaseKey } from './lease.js';
 import { isHeldBy, type LeaseTable } from './lease-table.js';
 import { STAND_BY_MS } from './tenure.js';
 
@@ -62,7 +62,7 @@ export class Succession {
   ) {}
 
   /** Call for each step, before it is applied. */
-  observe(step: HolderStep, nowMs: number): void {
+  observe(step: OwnerStep, nowMs: number): void {
     const { status, nodeId } = step;
     const job = status === undefined ? this.jobs.get(keyOf(step)) : this.jobOf(step);
     if (job === undefined) return;
@@ -83,7 +83,7 @@ export class Succession {
   }
 
   /** Whom the holder that has just renewed should give way to; null if it should keep the lease. */
-  successorOf(step: HolderStep, nowMs: number): string | null {
+  successorOf(step: OwnerStep, nowMs: number): string | null {
     const job = this.jobs.get(keyOf(step));
     const own = job?.candidates.get(step.nodeId);
     const token = this.table().lease(step)?.holding?.token;
@@ -106,7 +106,7 @@ export class Succession {
    * Whether a waiter must leave the free lease to a fit one for now. The wait is short, because the fit one may be
    * dead.
    */
-  mustDefer(step: HolderStep, nowMs: number): boolean {
+  mustDefer(step: OwnerStep, nowMs: number): boolean {
     const job = this.jobs.get(keyOf(step));
     if (job === undefined || step.status === undefined) return false;
     const isFit = step.status.impairment === null && this.serves(step.service, step.nodeId);

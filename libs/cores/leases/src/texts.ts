@@ -1,6 +1,6 @@
 /** What people read about leases: in errors, lists and events. */
 import type { CandidateStatus, LeaseEnd } from '@muster/contracts';
-import type { Lease, LeaseChange, Loss, Pause } from './lease.js';
+import type { Fence, Lease, LeaseChange, Loss, Pause } from './lease.js';
 
 export const TAKEN_FOR_CRASHED = 'the coordinators took this process for crashed';
 
@@ -29,6 +29,9 @@ export const lossText = ({ nodeId, cause }: Loss): string => `${nodeId} ${ENDS[c
 
 export const pauseText = ({ cause }: Pause): string =>
   `${PAUSES[cause]}, and earlier leases may still be held: none is granted until leases.pauseMs has passed`;
+
+export const fenceText = ({ nodeId }: Fence): string =>
+  `${nodeId} held it fenced and may still run: until that grant would have expired, only a fenced caller gets it`;
 
 export const givingWayText = (name: string, impairment: keyof typeof IMPAIRMENTS, successor: string): string =>
   `this instance ${IMPAIRMENTS[impairment]}, and gives up the lease ${quoted(name)} because ${successor} can take it`;

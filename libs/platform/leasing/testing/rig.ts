@@ -1,8 +1,16 @@
 /** Holders and one keeper in virtual time, with a log that agrees at once and a network that a test can disturb. */
 import type { LeaseRequest } from '@muster/contracts';
-import type { JobView, LeasesCommand } from '@muster/leases';
+import { type JobView, type LeasesCommand, WITNESSES_FROM } from '@muster/leases';
 import { TestTimers } from '@muster/testing';
-import { LeaseClient, LeaseKeeper, LeaseState, LeaseWaits } from '../src/index.js';
+import { LeaseClient, LeaseKeeper, LeaseState, LeaseWaits, type Sockets } from '../src/index.js';
+
+/** A host without witnesses. */
+const NO_SOCKETS: Sockets = {
+  place: () => null,
+  bindForLife: () => null,
+  follow: () => Promise.resolve('unreached'),
+  canBind: () => false,
+};
 
 export class Rig {
   errorMessages = true;
@@ -33,6 +41,7 @@ export class Rig {
       leaderState: () => ({ isLeader: true, term: 1 }),
       onLeaderState: () => undefined,
       group: () => 'group',
+      stateVersion: () => WITNESSES_FROM,
       propose: (command) => {
         this.commands.push(command);
         return Promise.resolve(this.state.apply(command, { index: ++this.count, term: 1 }).leases ?? null);
@@ -54,6 +63,7 @@ export class Rig {
       impairment: () => this.impairments.get(nodeId) ?? null,
       holder: () => ({ service: 'billing', nodeId, incarnation: 1 }),
       timers: this.timers,
+      sockets: NO_SOCKETS,
       errorMessages: this.errorMessages,
       newId: () => `id-${++this.count}`,
       random: () => 0.5,

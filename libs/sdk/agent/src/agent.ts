@@ -476,7 +476,8 @@ export class Agent {
     const wasAccepted = await this.lastBeats.send(this.lastBeat('left'));
     logDeparture(this.logger, this.currentIncarnation, wasAccepted);
     // The leases are put in doubt but are still renewed, because the application may go on working after it has left.
-    if (!wasAccepted) this.leases.doubt('the cluster has not heard of the leave, and may take it for a crash');
+    if (wasAccepted) this.leases.left();
+    else this.leases.doubt('the cluster has not heard of the leave, and may take it for a crash');
     this.close();
   }
 

@@ -21,7 +21,9 @@ export interface LockStore {
   release(key: string, owner: string): Promise<boolean>;
 }
 
-export type LockStoreOptions = Pick<LeaseOptions, 'freeOnCrash'>;
+export type LockStoreOptions = Pick<LeaseOptions, 'freeOnCrash' | 'fenced'>;
+
+type OwnerStep = Extract<LeaseStep, { owner: string }>;
 
 const OWNER_LENGTH_MAX = 256;
 
@@ -39,12 +41,13 @@ export function runCoordinatorOf(client: LeaseClient): RunCoordinator {
 }
 
 export function lockStoreOf(client: LeaseClient, options: LockStoreOptions = {}): LockStore {
-  requireOptions(options, ['freeOnCrash']);
+  requireOptions(options, ['freeOnCrash', 'fenced']);
   const afterCrashMs = options.freeOnCrash === false ? null : JOB_AFTER_CRASH_MS;
-  const kindOf = async (step: LeaseStep): Promise<string> => (await client.channel.persist(valid(step))).result.kind;
+  const isFenced = options.fenced;
+  const kindOf = async (step: OwnerStep): Promise<string> => (await client.channel.persist(valid(step))).result.kind;
   return {
     async acquire(name, owner, ttlMs) {
-      const fencingToken = await acquire(client, { name, owner, use: 'job', ttlMs, afterCrashMs });
+      const fencingToken = await acquire(client, { name, owner, use: 'job', ttlMs, afterCrashMs, isFenced });
       return fencingToken === null ? { acquired: false } : { acquired: true, fencingToken };
     },
     renew: async (name, owner, ttlMs) => (await kindOf({ kind: 'renew', name, owner, ttlMs })) === 'renewed',
@@ -64,7 +67,7 @@ async function acquire(
   return result.kind === 'granted' ? result.token : null;
 }
 
-function valid(step: LeaseStep): LeaseStep {
+function valid(step: OwnerStep): OwnerStep {
   requireText('the key', step.name, LEASE_NAME_LENGTH_MAX);
   requireText('the owner', step.owner, OWNER_LENGTH_MAX);
   if (step.kind !== 'release') requireMs('the time to live', step.ttlMs, 1);

@@ -11,6 +11,8 @@ import {
   type Logger,
 } from '@muster/contracts';
 import { attemptMsOf } from '@muster/leases';
+import { Lifeline } from '../witness/lifeline.js';
+import type { Sockets } from '../witness/sockets.js';
 import { isRefusal, LeaseError } from './lease.js';
 
 /** One attempt at one coordinator. A `LEASE_REFUSED` is final; after any other error the next attempt goes elsewhere. */
@@ -27,6 +29,7 @@ export interface HolderOptions {
   /** Why this instance should leave its jobs to others; null if it need not. Call `healthChanged` when that changes. */
   readonly impairment?: (() => 'check' | 'drain' | null) | undefined;
   readonly timers: Timers;
+  readonly sockets: Sockets;
   /** Returns an id that no other call anywhere returns. */
   readonly newId: () => string;
   /** 0 ≤ x < 1. */
@@ -53,16 +56,21 @@ interface Pending {
 
 /** How long a call that does not wait for its turn goes on trying. */
 export const TRYING_MS_MAX = 10_000;
-const RELEASE_ATTEMPT_MS = 2000;
+/** For a step without a time to live. */
+const UNTIMED_ATTEMPT_MS = 2000;
 const BACK_OFF = { pauseMsMin: 25, pauseMsMax: 500 };
 
 export class Channel {
+  readonly lifeline: Lifeline;
   private pending: Pending[] = [];
   private group: string | undefined;
 
-  constructor(readonly options: HolderOptions) {}
+  constructor(readonly options: HolderOptions) {
+    this.lifeline = new Lifeline(options.sockets, options.newId);
+  }
 
   attempt(step: LeaseStep, onLate?: Pending['onLate']): Promise<Answered> {
+    if (step.kind === 'acquire' && step.afterCrashMs !== null) this.lifeline.open();
     return new Promise((resolve, reject) => {
       if (this.pending.push({ step, resolve, reject, onLate }) === 1)
         this.options.timers.immediately(() => this.flush());
@@ -104,7 +112,7 @@ export class Channel {
     const { transport, holder, timers } = this.options;
     const steps = batch.map(({ step }) => step);
     const timeoutMs = Math.min(
-      ...steps.map((step) => ('ttlMs' in step ? attemptMsOf(step.ttlMs) : RELEASE_ATTEMPT_MS)),
+      ...steps.map((step) => ('ttlMs' in step ? attemptMsOf(step.ttlMs) : UNTIMED_ATTEMPT_MS)),
     );
     const sentMs = timers.nowMs();
     const takeLate = ({ results }: LeaseAnswer): void => {
@@ -112,7 +120,8 @@ export class Channel {
     };
     const onLate = batch.some((one) => one.onLate !== undefined) ? takeLate : undefined;
     try {
-      const { group, results } = await transport.steps({ ...holder(), group: this.group, steps }, timeoutMs, onLate);
+      const request = { ...holder(), lifeline: this.lifeline.name, group: this.group, steps };
+      const { group, results } = await transport.steps(request, timeoutMs, onLate);
       if (results.length !== steps.length) throw new Error(`${results.length} results came for ${steps.length} steps`);
       this.group = group;
       for (const [at, result] of results.entries()) batch[at]?.resolve({ result, sentMs });

@@ -11,6 +11,7 @@ import {
 } from '@muster/contracts';
 import { CoordinatorChoice, lateMsOf } from '@muster/leases';
 import { type ClientTls, Connections, exchange } from '@muster/net';
+import { hostSockets } from '../witness/host-sockets.js';
 import type { HolderOptions, LeaseTransport } from './channel.js';
 import { LeaseError } from './lease.js';
 import { LeaseClient } from './lease-client.js';
@@ -57,6 +58,7 @@ export function leaseClientOverHttp(options: HttpLeaseOptions): LeaseClient {
     errorMessages,
     quoteMessage,
     timers: timersIn(options),
+    sockets: hostSockets,
     newId: randomUUID,
     random: Math.random,
   });

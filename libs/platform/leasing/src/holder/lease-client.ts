@@ -2,6 +2,7 @@
 import { messageOf, withinMs } from '@muster/base';
 import type { LeaseStep, RunResult } from '@muster/contracts';
 import { isStale, marginMsOf, quoted } from '@muster/leases';
+import { Witness } from '../witness/witness.js';
 import type { Candidate } from './candidate.js';
 import { type Answered, Channel, type HolderOptions, TRYING_MS_MAX } from './channel.js';
 import { GrantWatch } from './grant-watch.js';
@@ -34,6 +35,7 @@ const WARN_AFTER_MS = 5000;
 export class LeaseClient {
   readonly channel: Channel;
   private readonly grants: GrantWatch;
+  private readonly witness: Witness;
   private readonly held = new Map<HeldLease, Terms>();
   private readonly leading = new Set<Leading>();
   private readonly waits = new Set<AbortController>();
@@ -44,6 +46,7 @@ export class LeaseClient {
   constructor(private readonly options: HolderOptions) {
     this.channel = new Channel(options);
     this.grants = new GrantWatch(this.channel);
+    this.witness = new Witness(options.sockets, options.timers);
     this.phaseMs = options.timers.nowMs();
   }
 
@@ -135,6 +138,11 @@ export class LeaseClient {
       );
   }
 
+  /** The cluster has accepted the leave. The end of this process is then no crash, and frees no lease. */
+  left(): void {
+    this.channel.lifeline.dismiss();
+  }
+
   /** Ends all leases here, without notifying the coordinators. */
   stop(why: string): void {
     const reason = new LeaseError('LEASE_STOPPED', why);
@@ -207,6 +215,7 @@ export class LeaseClient {
         if (lease !== null) return deliver(lease);
       } else if (result.kind === 'later') await delayed(result.reason, result.retryInMs);
       else if (result.kind === 'held') {
+        standBy.keepWatch(this.watchHolder(terms.name, result.lifeline));
         await standBy.pause(result.token);
         warnMs = timers.nowMs() + WARN_AFTER_MS;
       } else throw new LeaseError('LEASE_REFUSED', 'reason' in result ? result.reason : result.kind);
@@ -214,9 +223,17 @@ export class LeaseClient {
     if (mayHold) this.giveBack(step);
   }
 
-  private stepOf({ name, use, ttlMs, afterCrashMs }: Terms): Acquire {
+  /** Reports the end of the holder if that runs on this host. Returns a function that ends the watch. */
+  private watchHolder(name: string, lifeline: string | undefined): () => void {
+    if (lifeline === undefined) return () => undefined;
+    // If the report does not arrive, the lease expires.
+    const report = (): void => void this.channel.persist({ kind: 'witness', name, lifeline }).catch(() => undefined);
+    return this.witness.watch(lifeline, report);
+  }
+
+  private stepOf({ name, use, ttlMs, afterCrashMs, isFenced }: Terms): Acquire {
     const id = this.options.newId();
-    return { kind: 'acquire', name, owner: id, requestId: id, use, ttlMs, afterCrashMs };
+    return { kind: 'acquire', name, owner: id, requestId: id, use, ttlMs, afterCrashMs, ...(isFenced && { isFenced }) };
   }
 
   /** Null if the grant came too late to begin work on it. */

@@ -23,8 +23,13 @@ export interface LeaseOptions {
   readonly ttlMs?: number | undefined;
   /** Time after a release or a crash in which nobody gets the lease. Milliseconds. Default 0. */
   readonly keepMs?: number | undefined;
-  /** With false the lease lasts its full time even if this process reports its exit. Default true. */
+  /** With false the lease lasts its full time even if this process is known to have ended. Default true. */
   readonly freeOnCrash?: boolean | undefined;
+  /**
+   * Set it only if every write checks `lease.token`. The lease then passes on as soon as this instance looks crashed,
+   * so behind a firewall it can have two holders, which only the token keeps apart. Default false.
+   */
+  readonly fenced?: boolean | undefined;
 }
 
 export interface WaitOptions extends LeaseOptions {

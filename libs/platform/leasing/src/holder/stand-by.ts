@@ -8,6 +8,7 @@ export class StandBy {
   private readonly closed = new AbortController();
   private watchedToken: number | null = null;
   private woken = new AbortController();
+  private unwatchHolder = (): void => undefined;
 
   constructor(
     private readonly grants: GrantWatch,
@@ -30,7 +31,15 @@ export class StandBy {
     this.woken = new AbortController();
   }
 
+  /** Keeps a watch of the holder's process until the next one has begun, so that an end between two requests is seen. */
+  keepWatch(unwatch: () => void): void {
+    this.unwatchHolder();
+    this.unwatchHolder = unwatch;
+    if (this.closed.signal.aborted) unwatch();
+  }
+
   close(): void {
+    this.unwatchHolder();
     this.closed.abort();
     this.woken.abort();
   }

@@ -10,16 +10,17 @@ export interface Terms {
   readonly ttlMs: number;
   readonly keepMs: number;
   readonly afterCrashMs: number | null;
+  readonly isFenced: boolean;
 }
 
 export function termsOf(name: string, use: LeaseUse, options: LeaseOptions, more: readonly string[] = []): Terms {
-  requireOptions(options, ['ttlMs', 'keepMs', 'freeOnCrash', ...more]);
-  const { ttlMs = TTL_MS_DEFAULT, keepMs = 0, freeOnCrash = true } = options;
+  requireOptions(options, ['ttlMs', 'keepMs', 'freeOnCrash', 'fenced', ...more]);
+  const { ttlMs = TTL_MS_DEFAULT, keepMs = 0, freeOnCrash = true, fenced = false } = options;
   requireText('the name of a lease', name, LEASE_NAME_LENGTH_MAX);
   requireMs('ttlMs', ttlMs, TTL_MS_MIN);
   requireMs('keepMs', keepMs, 0);
   const afterCrashMs = freeOnCrash ? Math.max(keepMs, use === 'lead' ? 0 : JOB_AFTER_CRASH_MS) : null;
-  return { name, use, ttlMs, keepMs, afterCrashMs };
+  return { name, use, ttlMs, keepMs, afterCrashMs, isFenced: fenced };
 }
 
 /** A misspelt option would otherwise be ignored, and the lease would silently get the default. */
@@ -30,9 +31,11 @@ export function requireOptions(options: unknown, names: readonly string[]): void
   const unknown = Object.keys(options).find((name) => !names.includes(name));
   if (unknown !== undefined)
     throw new TypeError(`${inspect(unknown)} is no option here: there are ${names.join(', ')}`);
-  const { freeOnCrash = true, signal } = options as Record<string, unknown>;
-  if (typeof freeOnCrash !== 'boolean')
-    throw new TypeError(`freeOnCrash is ${inspect(freeOnCrash)}: give true or false`);
+  const { freeOnCrash = true, fenced = false, signal } = options as Record<string, unknown>;
+  for (const [name, value] of Object.entries({ freeOnCrash, fenced }))
+    if (typeof value !== 'boolean') throw new TypeError(`${name} is ${inspect(value)}: give true or false`);
+  if (fenced === true && freeOnCrash === false)
+    throw new TypeError('fenced frees the lease after a crash, and freeOnCrash: false forbids that: give one of them');
   if (signal !== undefined && typeof (signal as Partial<AbortSignal> | null)?.throwIfAborted !== 'function')
     throw new TypeError('signal is no AbortSignal: give controller.signal, or AbortSignal.timeout(ms)');
 }

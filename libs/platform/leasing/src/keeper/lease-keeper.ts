@@ -18,6 +18,7 @@ export interface LeaseLog {
   onLeaderState(listener: () => void): void;
   /** The id of the group of coordinators; null before it is founded. */
   group(): string | null;
+  stateVersion(): number;
   /** Resolves with the results once the entry is applied; with null if it was not, or that is unknown. */
   propose(command: LeasesCommand): Promise<readonly LeaseResult[] | null>;
 }
@@ -76,7 +77,7 @@ export class LeaseKeeper {
     if (!this.leads) return null;
     const nowMs = timers.nowMs();
     if (request.group !== undefined && request.group !== log.group()) this.lessor.noteAnotherGroup(nowMs);
-    const steps = stepsOf(request);
+    const steps = stepsOf(request, log.stateVersion());
     const screened = steps.map((step) => this.lessor.screen(step, nowMs));
     const open = steps.filter((_, at) => screened[at] === null).map(forLog);
     const agreed = open.length === 0 ? [] : await this.enqueue(open, nowMs, isUrgent);

@@ -5,7 +5,8 @@ import { createInterface } from 'node:readline';
 import { launch } from '@muster/testing';
 import { Agent } from '../agent.js';
 import { type HeldNodeId, holdNodeId } from './held-node-id.js';
-import { knowsAbstractNames, lockByFile } from '../runtime/process-lock.js';
+import { knowsAbstractNames } from '@muster/net';
+import { lockByFile } from '../runtime/process-lock.js';
 
 const held: HeldNodeId[] = [];
 afterEach(() => {

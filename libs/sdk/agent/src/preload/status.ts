@@ -4,8 +4,8 @@
  */
 import { connect, createServer } from 'node:net';
 import { jsonIn } from '@muster/base';
+import { abstractPath, hasAbstractSockets } from '@muster/net';
 import { fieldsOf, safely } from '../hooks/guards.js';
-import { abstractPath, knowsAbstractNames } from '../runtime/process-lock.js';
 
 export interface PreloadStatus {
   /** The state is `passive` if another agent or process represents this process, or if joining is turned off. */
@@ -15,7 +15,7 @@ export interface PreloadStatus {
   readonly text: string;
 }
 
-export const CAN_ASK_PRELOADS = process.platform === 'linux' && knowsAbstractNames(process.versions.node);
+export const CAN_ASK_PRELOADS = hasAbstractSockets();
 const ANSWER_LENGTH_MAX = 8192;
 
 const pathOf = (pid: number): string => abstractPath(`preload/${pid}`);

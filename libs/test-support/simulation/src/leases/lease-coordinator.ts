@@ -1,8 +1,9 @@
 /** A coordinator with the real `LeaseState`, `LeaseKeeper` and `LeaseWaits`, on the model of the log. */
-import type { LeaseResult } from '@muster/contracts';
-import type { LeasesCommand, LeasesSnapshot } from '@muster/leases';
-import { LeaseKeeper, LeaseState, LeaseWaits } from '@muster/leasing';
+import type { LeaseRequest, LeaseResult } from '@muster/contracts';
+import { type LeasesCommand, type LeasesSnapshot, WITNESSES_FROM } from '@muster/leases';
+import { KeeperWitness, LeaseKeeper, LeaseState, LeaseWaits } from '@muster/leasing';
 import type { Environment } from './environment.js';
+import { type Namespace, ProcessSockets } from './lease-hosts.js';
 import type { LeaseMonitors } from './lease-monitors.js';
 import { TTL_MS_MAX } from './lease-settings.js';
 import type { Entry, LogModel, LogUpdate } from './log-model.js';
@@ -11,6 +12,9 @@ import { OwnLife } from './own-life.js';
 export interface CoordinatorWorld extends Environment {
   readonly log: LogModel<LeaseCoordinator>;
   readonly monitors: LeaseMonitors;
+  drawNamespace(): Namespace;
+  /** Takes a request to the leader. Resolves with false if it was not agreed on. */
+  tellLeader(request: LeaseRequest): Promise<boolean>;
   wallMs(offsetMs: number): number;
 }
 
@@ -30,7 +34,9 @@ export class Serving {
   readonly state: LeaseState;
   readonly keeper: LeaseKeeper;
   readonly waits: LeaseWaits;
+  readonly witness: KeeperWitness;
   readonly group: string;
+  readonly sockets: ProcessSockets;
   leaderState = { isLeader: false, term: 0 };
   appliedIndex = 0;
   private onLeaderState = (): void => undefined;
@@ -56,10 +62,14 @@ export class Serving {
         leaderState: () => this.leaderState,
         onLeaderState: (listener) => (this.onLeaderState = listener),
         group: () => this.group,
+        stateVersion: () => WITNESSES_FROM,
         propose: (command) => this.propose(command),
       },
     });
     this.waits = new LeaseWaits(this.state, this.life);
+    const sockets = (this.sockets = new ProcessSockets(world, world.drawNamespace(), this.life));
+    const send = async (request: LeaseRequest): Promise<boolean> => !home.isCut && world.tellLeader(request);
+    this.witness = new KeeperWitness({ nodeId: home.nodeId, state: this.state, sockets, timers: this.life, send });
   }
 
   snapshot(): Snapshot {
@@ -143,6 +153,7 @@ export class LeaseCoordinator {
   kill(): void {
     const { log } = this.world;
     this.serving?.life.host.end();
+    this.serving?.sockets.end();
     [this.serving, this.lastUpdate] = [null, null];
     if (log.leader === this) log.leader = null;
   }

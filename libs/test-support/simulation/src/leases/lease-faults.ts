@@ -21,6 +21,10 @@ export class LeaseFaults {
     holderPauses: () => this.toHolder(({ life }) => life.host.pause(this.awayMs())),
     holderCuts: () => this.toHolder((holder) => this.cut(holder)),
     firewalls: () => this.toHolder((holder) => this.reject(holder)),
+    // A running holder closes the connections of its witnesses, which looks like its end to them.
+    hangUps: () => this.toHolder(({ sockets }) => sockets.own?.binding.endConnections('closed')),
+    strangers: () => this.toHolder((holder) => this.imitate(holder)),
+    misreports: () => this.misreport(),
     holderLeaves: () => this.toHolder((holder) => this.leave(holder)),
     impairments: () =>
       this.toHolder((holder) => holder.impair(oneOf(this.world.random, ['check', 'drain', null, null]))),
@@ -88,6 +92,27 @@ export class LeaseFaults {
   private leave(holder: LeaseHolder): void {
     holder.life.receive(() => holder.client.leave());
     this.world.clock.after(this.awayMs(), () => this.replace(holder));
+  }
+
+  /** A stranger binds the name of a running holder in another place, and that of a dead one wherever it likes. */
+  private imitate({ sockets: { own, namespace } }: LeaseHolder): void {
+    const { world } = this;
+    const dead = world.endedLifelines.at(-1);
+    for (const other of world.namespaces) {
+      if (own !== null && other.place !== namespace.place) other.lend(own.name, this.awayMs(), world);
+      if (dead !== undefined) other.lend(dead, this.awayMs(), world);
+    }
+  }
+
+  /** A witness has watched the wrong process, often the holder's predecessor, and reports it for every lease. */
+  private misreport(): string | null {
+    const { world } = this;
+    const [lifeline] = world.random.sample(world.endedLifelines.slice(-3), 1);
+    if (lifeline === undefined) return null;
+    const names = Array.from({ length: world.settings.names }, (_, at) => `lease-${at}`);
+    const steps = names.map((name) => ({ kind: 'witness', name, lifeline }) as const);
+    void world.tellLeader({ service: 'billing', nodeId: 'confused', steps });
+    return lifeline;
   }
 
   private cut({ link }: LeaseHolder): void {

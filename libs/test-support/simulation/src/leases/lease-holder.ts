@@ -3,12 +3,15 @@
  */
 import { JOB_AFTER_CRASH_MS } from '@muster/leases';
 import { type Lease, LeaseClient, LeaseError, type LeaseOptions, lockStoreOf, runCoordinatorOf } from '@muster/leasing';
+import { ProcessSockets } from './lease-hosts.js';
 import { LeaseLink, type LinkWorld } from './lease-link.js';
+import type { Claim } from './lease-monitors.js';
 import { DRIFT_MAX, type Form, oneOf } from './lease-settings.js';
 import { OwnLife } from './own-life.js';
 
 type Options = { readonly [K in keyof LeaseOptions]-?: NonNullable<LeaseOptions[K]> };
 
+const WRITE_EVERY_MS = 400;
 const TICK_MS = 3000;
 const IDLE_MS_MEAN = 700;
 const SCHEDULE_MS_MEAN = 30_000;
@@ -17,6 +20,7 @@ const ignore = (): void => undefined;
 export class LeaseHolder {
   readonly life: OwnLife;
   readonly link: LeaseLink;
+  readonly sockets: ProcessSockets;
   readonly client: LeaseClient;
   /** Rounds that have begun and not ended. */
   busyCount = 0;
@@ -32,9 +36,11 @@ export class LeaseHolder {
     let ids = 0;
     this.life = new OwnLife(world.clock, world.random);
     this.link = new LeaseLink(world, this.life);
+    this.sockets = new ProcessSockets(world, world.drawNamespace(), this.life);
     this.client = new LeaseClient({
       transport: this.link,
       timers: this.life,
+      sockets: this.sockets,
       holder: () => ({ service: 'billing', nodeId, incarnation }),
       impairment: () => this.impairment,
       newId: () => `${this.name}/${++ids}`,
@@ -45,6 +51,11 @@ export class LeaseHolder {
 
   get name(): string {
     return `${this.nodeId}#${this.incarnation}`;
+  }
+
+  /** Whether the coordinators can have a proof of its end. */
+  get isEndKnown(): boolean {
+    return this.hasReportedExit || this.sockets.own?.binding.wasReached === true;
   }
 
   impair(impairment: 'check' | 'drain' | null): void {
@@ -61,7 +72,13 @@ export class LeaseHolder {
       if (world.isCalm || this.client.isEnding) return;
       const name = `lease-${random.nextInt(settings.names)}`;
       const ttlMs = oneOf(random, settings.ttlsMs);
-      const options = { ttlMs, keepMs: oneOf(random, [0, 0, 0, 600]), freeOnCrash: random.chance(0.8) };
+      const fenced = random.chance(settings.fenced);
+      const options = {
+        ttlMs,
+        keepMs: oneOf(random, [0, 0, 0, 600]),
+        freeOnCrash: fenced || random.chance(0.8),
+        fenced,
+      };
       this.busyCount += 1;
       await this.round(oneOf(random, settings.forms), name, options).catch((error: unknown) => {
         const isExpected = error instanceof LeaseError && ['LEASE_UNAVAILABLE', 'LEASE_STOPPED'].includes(error.code);
@@ -72,8 +89,8 @@ export class LeaseHolder {
   }
 
   /** Registers a lease that has a signal with the monitors. `afterCrashMs`: the minimum for this form of lease. */
-  claim(lease: Lease, { freeOnCrash, keepMs }: Options, afterCrashMs: number): void {
-    const { monitors, counts } = this.world;
+  claim(lease: Lease, { freeOnCrash, keepMs, fenced }: Options, afterCrashMs: number): void {
+    const { counts } = this.world;
     const { name, token, signal } = lease;
     if (signal.aborted) return;
     let wasNotified = false;
@@ -82,14 +99,22 @@ export class LeaseHolder {
       if (this.life.host.presence !== 'gone' && (signal.reason as LeaseError).code === 'LEASE_LOST')
         counts.add('losses');
     });
-    monitors.claimed({
+    void this.work({
       holder: this,
+      isFenced: fenced,
       name,
       token,
       afterCrashMs: freeOnCrash ? Math.max(keepMs, afterCrashMs) : Infinity,
       // A running process must get the abort event. A paused one can only check the signal when it resumes.
       isLive: () => (this.life.host.presence === 'running' ? !wasNotified : !signal.aborted),
     });
+  }
+
+  /** A fenced holder writes for as long as it believes in its lease. */
+  private async work(claim: Claim): Promise<void> {
+    const { monitors } = this.world;
+    monitors.claimed(claim);
+    while (claim.isFenced && claim.isLive() && monitors.write(claim)) await this.life.sleep(WRITE_EVERY_MS);
   }
 
   private round(form: Form, name: string, options: Options): Promise<void> {
@@ -173,9 +198,9 @@ export class LeaseHolder {
 
   /** As `@nestjs/locks` does: it counts from each call, and renews every third of the time to live. */
   private async lock(name: string, options: Options): Promise<void> {
-    const { life, client, world } = this;
-    const { ttlMs, freeOnCrash } = options;
-    const store = lockStoreOf(client, { freeOnCrash });
+    const { life, client } = this;
+    const { ttlMs, freeOnCrash, fenced } = options;
+    const store = lockStoreOf(client, { freeOnCrash, fenced });
     const owner = client.channel.options.newId();
     const lastsMs = ttlMs * (1 - 2 * DRIFT_MAX);
     let untilMs = life.nowMs() + lastsMs;
@@ -183,7 +208,8 @@ export class LeaseHolder {
     const lock = await store.acquire(name, owner, ttlMs);
     if (!lock.acquired) return;
     const afterCrashMs = freeOnCrash ? JOB_AFTER_CRASH_MS : Infinity;
-    if (isLive()) world.monitors.claimed({ holder: this, name, token: lock.fencingToken, afterCrashMs, isLive });
+    if (isLive())
+      void this.work({ holder: this, isFenced: fenced, name, token: lock.fencingToken, afterCrashMs, isLive });
     for (const endMs = life.nowMs() + this.workMs(options); isLive() && life.nowMs() < endMs;) {
       await life.sleep(ttlMs / 3);
       const sentMs = life.nowMs();

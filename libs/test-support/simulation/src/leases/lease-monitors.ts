@@ -7,7 +7,7 @@ import { DRIFT_MAX } from './lease-settings.js';
 interface Holder {
   readonly name: string;
   readonly killedMs: number;
-  readonly hasReportedExit: boolean;
+  readonly isEndKnown: boolean;
 }
 
 /** A holder believes that it has the lease. */
@@ -15,6 +15,7 @@ export interface Claim {
   readonly holder: Holder;
   readonly name: string;
   readonly token: number;
+  readonly isFenced: boolean;
   /** How long the claim outlasts the holder's process, unless its time to live ends first. */
   readonly afterCrashMs: number;
   readonly isLive: () => boolean;
@@ -30,7 +31,10 @@ export class LeaseMonitors {
   readonly hash = new StateHash();
   /** The greatest token that any coordinator of any group has granted. */
   lastToken = 0;
-  private readonly claims = new Map<string, Claim>();
+  /** By name: the claim with the greatest token last, and before it those that may still be live. */
+  private readonly claims = new Map<string, Claim[]>();
+  /** By name: the token that the guarded resource has stored. Only fenced holders set and check it. */
+  private readonly storedTokens = new Map<string, number>();
   private readonly ticks = new Map<string, number>();
   private readonly states = new Map<number, string | undefined>();
   private appliedIndex = 0;
@@ -49,15 +53,38 @@ export class LeaseMonitors {
     if (this.violations.length === 0) this.violations.push(`at ${this.world.clock.nowMs() / 1000} s: ${text}`);
   }
 
+  /** Two claims may overlap, and may begin in the wrong order, only if both are fenced. */
   claimed(claim: Claim): void {
-    const { holder, name, token } = claim;
-    const before = this.claims.get(name);
-    this.claims.set(name, claim);
+    const { holder, name, token, isFenced } = claim;
+    const earlier = this.claims.get(name) ?? [];
+    const lasting = earlier.filter((other) => this.lasts(other));
+    const latest = earlier.at(-1) ?? claim;
+    this.claims.set(
+      name,
+      [...new Set([...lasting, latest, claim])].toSorted((a, b) => a.token - b.token),
+    );
     this.world.counts.add('grants');
-    this.note(`${holder.name} holds ${name} with token ${token}`);
-    if (before === undefined) return;
-    if (this.lasts(before)) this.violate(`${holder.name} holds ${name} while ${before.holder.name} still does`);
-    if (token <= before.token) this.violate(`${holder.name} holds ${name} with token ${token} after ${before.token}`);
+    this.note(`${holder.name} holds ${name} with token ${token}${isFenced ? ', fenced' : ''}`);
+    if (isFenced) this.storedTokens.set(name, Math.max(token, this.storedTokens.get(name) ?? 0));
+    for (const other of lasting) {
+      if (!isFenced || !other.isFenced)
+        this.violate(`${holder.name} holds ${name} while ${other.holder.name} still does`);
+      else if (other.holder.killedMs === Infinity) this.world.counts.add('fencedOverlaps');
+    }
+    const mayBeLate = isFenced && latest.isFenced && token !== latest.token;
+    if (latest !== claim && token <= latest.token && !mayBeLate)
+      this.violate(`${holder.name} holds ${name} with token ${token} after ${latest.token}`);
+  }
+
+  /** A write with the check of the guide. Returns whether the resource has accepted it. */
+  write(claim: Claim): boolean {
+    const { holder, name, token } = claim;
+    const isAccepted = this.storedTokens.get(name) === token;
+    const latest = this.claims.get(name)?.at(-1);
+    this.world.counts.add(isAccepted ? 'writes' : 'staleWritesRefused');
+    if (isAccepted && latest !== claim)
+      this.violate(`a stale write of ${holder.name} to ${name} is accepted after ${latest?.holder.name} has begun`);
+    return isAccepted;
   }
 
   ticked(holder: Holder, name: string, { requestedMs, ttlMs }: { requestedMs: number; ttlMs: number }): void {
@@ -99,7 +126,7 @@ export class LeaseMonitors {
 
   private lasts({ holder, afterCrashMs, isLive }: Claim): boolean {
     const { clock, settings } = this.world;
-    const keptMs = holder.hasReportedExit || settings.freeOnCrash ? afterCrashMs * (1 - DRIFT_MAX) : Infinity;
+    const keptMs = holder.isEndKnown || settings.freeOnCrash ? afterCrashMs * (1 - DRIFT_MAX) : Infinity;
     return clock.nowMs() < holder.killedMs + keptMs && isLive();
   }
 }

@@ -14,6 +14,9 @@ const FAULT_EVERY_MS = {
   holderPauses: 6000,
   holderCuts: 8000,
   firewalls: 8000,
+  hangUps: 3000,
+  strangers: 3000,
+  misreports: 3000,
   holderLeaves: 20_000,
   impairments: 5000,
   verdicts: 4000,
@@ -36,6 +39,10 @@ export interface LeaseSettings {
   readonly names: number;
   readonly forms: readonly Form[];
   readonly ttlsMs: readonly number[];
+  /** Over how many of the namespaces in `lease-hosts.ts` the processes are spread. */
+  readonly namespaces: number;
+  /** Share of the requests for a lease that are fenced. */
+  readonly fenced: number;
   /** The setting `leases.freeOnCrash`. */
   readonly freeOnCrash: boolean;
   /** False: requests do not name the group that their sender knew, which the API allows. */
@@ -77,5 +84,7 @@ export function drawLeaseSettings(random: SeededRandom, coordinators?: number): 
     everyMs: Object.fromEntries(faults.map(([kind, ms]) => [kind, Math.round(ms * random.between(0.5, 2))])),
     coordinators: coordinators ?? oneOf(random, [1, 3, 3, 3, 5]),
     namesGroup: random.chance(0.7),
+    namespaces: oneOf(random, [1, 2, 3, 4]),
+    fenced: oneOf(random, [0, 0, 0.5, 1]),
   };
 }

@@ -5,8 +5,9 @@ import { VirtualClock } from '@muster/testing';
 import type { SeededRandom } from '../seeded-random.js';
 import { LeaseCoordinator } from './lease-coordinator.js';
 import { LeaseHolder } from './lease-holder.js';
+import { makeNamespaces, type Namespace } from './lease-hosts.js';
 import { LeaseMonitors } from './lease-monitors.js';
-import { type LeaseSettings, TTL_MS_MAX } from './lease-settings.js';
+import { type LeaseSettings, oneOf, TTL_MS_MAX } from './lease-settings.js';
 import { LogModel } from './log-model.js';
 
 const BEGIN_UNIX_MS = Date.UTC(2026, 0, 1);
@@ -26,6 +27,9 @@ export class LeaseWorld {
   readonly monitors: LeaseMonitors = new LeaseMonitors(this);
   readonly coordinators: readonly LeaseCoordinator[];
   readonly holders = new Set<LeaseHolder>();
+  readonly namespaces = makeNamespaces();
+  /** The lifelines of processes that have ended. */
+  readonly endedLifelines: string[] = [];
   isCalm = false;
   /** A lower bound of all wall clocks: tokens outlast a lost counter only if the clocks are not behind. */
   wallFloorMs = 0;
@@ -50,6 +54,20 @@ export class LeaseWorld {
     return Math.max(this.wallFloorMs, BEGIN_UNIX_MS + this.clock.nowMs() + offsetMs);
   }
 
+  drawNamespace(): Namespace {
+    return oneOf(this.random, this.namespaces.slice(0, this.settings.namespaces));
+  }
+
+  tellLeader(request: LeaseRequest): Promise<boolean> {
+    const { leader } = this.log;
+    const serving = leader?.isCut === false ? leader.serving : null;
+    if (serving === null || !this.admits(request) || this.random.chance(this.settings.loss))
+      return Promise.resolve(false);
+    return new Promise((resolve) =>
+      serving.life.receive(() => void serving.keeper.perform(request).then((results) => resolve(results !== null))),
+    );
+  }
+
   /** A new process that takes no lease by itself. */
   boot(nodeId: string): LeaseHolder {
     const holder = new LeaseHolder(this, nodeId, ++this.incarnations);
@@ -68,6 +86,8 @@ export class LeaseWorld {
   kill(holder: LeaseHolder, verdictMs: number): void {
     const { clock } = this;
     holder.life.host.end();
+    holder.sockets.end();
+    if (holder.sockets.own !== null) this.endedLifelines.push(holder.sockets.own.name);
     holder.killedMs = clock.nowMs();
     this.holders.delete(holder);
     if (verdictMs < Infinity) clock.after(verdictMs, () => this.declare(holder, 'crashed'));

@@ -15,6 +15,7 @@ const CONTENDED = {
   forms: ['lease', 'tryLease', 'lead'],
   freeOnCrash: false,
   namesGroup: true,
+  fenced: 0,
 } as const;
 
 const BEHIND_FIREWALLS = { ...CONTENDED, everyMs: { firewalls: 2000, holderKills: 8000, handOvers: 20_000 } };
@@ -51,6 +52,24 @@ const CASES: readonly (readonly [string, number, Partial<LeaseSettings>, readonl
     12,
     BEHIND_FIREWALLS,
     ['firewalls', 'exitReports', 'losses'],
+  ],
+  [
+    'when witnesses die, lose their connection to a running holder, meet strangers, or report the wrong process',
+    12,
+    {
+      ...CONTENDED,
+      ...NO_NOISE,
+      holders: 6,
+      namespaces: 3,
+      everyMs: { holderKills: 3000, coordinatorKills: 20_000, hangUps: 1000, strangers: 1000, misreports: 1000 },
+    },
+    ['exitsWitnessed', 'witnessDeaths', 'namesStillBound', 'hangUps', 'strangers', 'misreports'],
+  ],
+  [
+    'unless all its holders are fenced, whose stale writes are refused, behind firewalls',
+    12,
+    { ...BEHIND_FIREWALLS, fenced: 0.7 },
+    ['fencedOverlaps', 'staleWritesRefused'],
   ],
   [
     'when impaired holders give way, and are cut off or paused in their grace period',

@@ -26,6 +26,7 @@ export async function simulateLeases(run: LeaseRun): Promise<SeedResult> {
   const world = new LeaseWorld(settings, random.fork('world'));
   const { violations, trace, hash } = world.monitors;
   try {
+    if (settings.everyMs.firewalls !== undefined) world.counts.add('runsWithFirewalls');
     world.start();
     new LeaseFaults(world).begin();
     await world.clock.settleUntil(minutes * 60_000);
@@ -64,7 +65,7 @@ async function drain(world: LeaseWorld): Promise<void> {
 
 async function drill(world: LeaseWorld): Promise<void> {
   const { clock, monitors, log, settings, random } = world;
-  const options = { ttlMs: TTL_MS_MAX, keepMs: 0, freeOnCrash: true };
+  const options = { ttlMs: TTL_MS_MAX, keepMs: 0, freeOnCrash: true, fenced: random.chance(settings.fenced) };
   const tokens: number[] = [];
   const lead = (holder: LeaseHolder): void =>
     holder.life.receive(() =>
@@ -91,7 +92,11 @@ async function drill(world: LeaseWorld): Promise<void> {
   world.kill(first, 50);
   // Elections do not begin the time to live anew.
   for (let at = 1; at <= 3; at++) clock.after((at * TTL_MS_MAX) / 4, () => log.elect());
-  const limitMs = TAKE_OVER_MS_MAX + (isReported || settings.freeOnCrash ? 0 : TTL_MS_MAX);
+  const { namespace } = first.sockets;
+  const neighbours = [second, ...world.coordinators.map(({ serving }) => serving)];
+  const hasWitness = namespace.place !== null && neighbours.some((each) => each?.sockets.namespace === namespace);
+  const isFast = isReported || hasWitness || options.fenced || settings.freeOnCrash;
+  const limitMs = TAKE_OVER_MS_MAX + (isFast ? 0 : TTL_MS_MAX);
   if (!(await until(world, limitMs, () => tokens.length > 1)))
     monitors.violate(`${limitMs} ms after a crash the waiter does not have the lease`);
 }
