@@ -225,7 +225,9 @@ describe('a job that runs rarely', () => {
     let count = 0;
     await schedule('a', everyMs, () => ++count % 2 === 1 && diskFull(), options);
     await rig.pass(5 * everyMs);
-    const statuses = rig.requests.flatMap(({ steps }) => steps.map(({ status }) => status));
+    const statuses = rig.requests.flatMap(({ steps }) =>
+      steps.map((step) => ('status' in step ? step.status : undefined)),
+    );
     expect([count, statuses.filter((status) => status?.failure)]).toEqual([5, []]);
   });
 });
