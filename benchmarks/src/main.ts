@@ -132,6 +132,7 @@ program
     print(await (await import('./leases/leases.js')).leases(options), options.json),
   );
 
+const KAFKA_TRIALS = ['arrivals', 'half-killed', 'half-killed-on-lanes', 'brokers-away'];
 program
   .command('scale')
   .description('three coordinators and a gateway by the number of members: CPU, memory, status, a killed leader')
@@ -140,7 +141,10 @@ program
   .option('--kills <n>', 'of the leader, at each size', countOrNone, 3)
   .option('--reads <n>', 'of the status, 23 s apart', count, 5)
   .option('--restarts <kinds>', 'instead: follower, leader, old-agents', someOf(['follower', 'leader', 'old-agents']))
-  .option('--calls', 'each member reports calls to five targets', false)
+  .option('--calls', 'each member reports 50 routes and calls to five targets', false)
+  .option('--kafka <brokers>', 'on real Kafka, with --calls and with heartbeats spread over the second', count)
+  .option('--trials <names>', `instead, on Kafka: ${KAFKA_TRIALS.join(', ')}`, someOf(KAFKA_TRIALS))
+  .option('--release <commit>', 'a past release that plays the trials too')
   .option('--compact', 'heartbeats in the compact format', false)
   .option('--json', 'machine-readable')
   .action(async (options: ScaleOptions & { json?: boolean }) =>

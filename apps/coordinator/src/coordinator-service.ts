@@ -28,11 +28,12 @@ export const coordinatorService = (
     return AppModule.forRoot(outside);
   },
   gate: (app, config, host) => ({ ...tokenGate(app.get(Access), config, host), outside: [AGENT_LANE] }),
-  configure: (app, { coordinator: { stateBytesMax, beatPartitions } }, host) => {
+  configure: (app, { coordinator: { stateBytesMax, beatPartitions }, heartbeat }, host) => {
     const operators = app.get(Operators);
     keepRawBodies(app, { stateBytesMax, mayRestore: (headers) => operators.check({ headers }) });
+    const beats = { partitionCount: beatPartitions, intervalMs: heartbeat.intervalMs };
     app.connectMicroservice<MicroserviceOptions>({
-      strategy: heartbeatStrategy(app.get(MESSAGE_BUS), app.get(Agent), beatPartitions, host),
+      strategy: heartbeatStrategy(app.get(MESSAGE_BUS), app.get(Agent), beats, host),
     });
   },
   // Direct lanes are upgrades on the port of the service.

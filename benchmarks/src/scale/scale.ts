@@ -8,6 +8,7 @@ import { cpuSecondsOf, memoryOf, processTree } from '../processes.js';
 import { printLine, printProgress } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { nodeIdOf } from '../sample-beat.js';
+import { playTrial, startKafka } from './kafka-trials.js';
 import { CHECKED, gaugeOf, LargeCluster, SERVICES, WAIT_MS_MAX } from './large-cluster.js';
 import { restart } from './restart.js';
 
@@ -20,6 +21,12 @@ export interface ScaleOptions {
   readonly restarts?: readonly string[];
   readonly compact: boolean;
   readonly calls: boolean;
+  /** The number of Kafka's brokers. Default: the embedded bus. */
+  readonly kafka?: number;
+  /** They need Kafka. If there are any, nothing else is measured. */
+  readonly trials?: readonly string[];
+  /** The commit of a past release that plays the trials too. */
+  readonly release?: string;
 }
 
 type Row = Omit<BenchResult, 'case'>;
@@ -32,15 +39,30 @@ const SETTLE_MS = 3000;
 export async function scale(options: ScaleOptions): Promise<BenchReport> {
   if (options.members.some((count) => count <= SERVICES))
     throw new Error(`--members must be above ${SERVICES}: the coordinators and the gateway are members too`);
+  const { kafka: brokerCount, trials = [] } = options;
+  if (trials.length > 0 && brokerCount === undefined) throw new Error('--trials needs --kafka');
+  if (trials.length === 0 && options.release !== undefined) throw new Error('--release needs --trials');
+  const bus =
+    brokerCount === undefined
+      ? 'in bunches over the embedded bus'
+      : `one by one over ${brokerCount} of Kafka's brokers`;
+  const calls = options.calls || brokerCount !== undefined;
   const conditions = {
     ...machineConditions(),
     seconds: options.seconds,
-    heartbeats: `one a second over the embedded bus, ${options.compact ? 'compact' : 'JSON'}${options.calls ? ', with five targets' : ''}`,
+    heartbeats: `one a second, ${bus}, ${options.compact ? 'compact' : 'JSON'}${calls ? ', with 50 routes and five targets' : ''}`,
     lanes: `from each member to all three coordinators, checked at ${CHECKED}`,
   };
   const sizes: { count: number; rows: Row[] }[] = [];
-  for (const count of options.members) sizes.push({ count, rows: await measure(count, options) });
+  await using cleanup = new AsyncDisposableStack();
+  const kafka = brokerCount === undefined ? undefined : await startKafka(brokerCount, cleanup);
+  for (const count of options.members) {
+    const rows = trials.length === 0 ? await measure(count, { ...options, calls }, kafka?.url) : [];
+    for (const trial of trials) rows.push(...printed(await playTrial(trial, kafka!, count, options)));
+    sizes.push({ count, rows });
+  }
   const figures = sizes.flatMap(({ count, rows }) => rows.map((row) => ({ case: `${count} members`, ...row })));
+  if (trials.length > 0) return { bench: 'scale', conditions, results: figures };
   const ratios = sizes.slice(1).flatMap(({ count, rows }, before) =>
     rows.map((row, at) => ({
       case: `${count} / ${sizes[before]!.count}`,
@@ -58,8 +80,9 @@ const typical = ({ value, p50 }: Row): number => value ?? p50 ?? Number.NaN;
 async function measure(
   members: number,
   { seconds, kills, reads, restarts = [], compact, calls }: ScaleOptions,
+  kafkaUrl: string | undefined,
 ): Promise<Row[]> {
-  const cluster = await LargeCluster.start(members, { compact, calls });
+  const cluster = await LargeCluster.start(members, { beats: { compact, calls }, kafkaUrl });
   try {
     const lanes = await cluster.complete(await cluster.group.leader(WAIT_MS_MAX));
     printLine(`scale: ${members} members are HEALTHY`);

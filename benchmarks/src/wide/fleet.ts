@@ -29,7 +29,10 @@ async function scrape(url: string): Promise<string> {
 }
 
 async function timeSize(size: Size, members: number): Promise<Timing[]> {
-  const cluster = await LargeCluster.start(members, { compact: true, calls: true, hasServices: true }, 1);
+  const cluster = await LargeCluster.start(members, {
+    beats: { compact: true, calls: true, hasServices: true },
+    coordinators: 1,
+  });
   try {
     const { gatewayUrl, group } = cluster;
     const seat = group.seats[0]!;

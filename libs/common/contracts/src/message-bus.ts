@@ -71,6 +71,11 @@ export interface SubscribeOptions {
   readonly commits?: 'periodic' | boolean;
   /** Bytes of one fetch from a Kafka broker; a larger record still arrives. Default 8 MiB. */
   readonly fetchBytesMax?: number;
+  /**
+   * A Kafka broker may hold records back for this long, so that those which arrive one by one share a fetch. It answers
+   * sooner once many have gathered. Default: it answers at the first record.
+   */
+  readonly gatherMs?: number;
   /** Batches of different partitions handled at once. Count, 1..64. Default 1. */
   readonly partitionsConcurrent?: number;
   /**

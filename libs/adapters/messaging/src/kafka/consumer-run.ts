@@ -36,6 +36,8 @@ export interface RunContext {
 }
 
 const HEARTBEAT_MS = 1000;
+/** With `gatherMs`, a broker answers as soon as it has this much, so a reader that is behind never waits. */
+const GATHERED_BYTES = 128 * 1024;
 /** New partitions of a topic are read after this long. Milliseconds. */
 const METADATA_MS_MAX = 15_000;
 /** After this many session timeouts without any request, kafkajs counts as stuck. */
@@ -66,6 +68,7 @@ export class ConsumerRun {
 
   constructor(private readonly context: RunContext) {
     const { sessionTimeoutMs } = context.link.settings;
+    const { gatherMs } = context.options;
     this.crashed = this.#crash.promise;
     this.crashed.catch(() => undefined);
     this.#consumer = context.client.kafka.consumer({
@@ -77,7 +80,8 @@ export class ConsumerRun {
       heartbeatInterval: Math.min(HEARTBEAT_MS, sessionTimeoutMs / 3),
       maxBytesPerPartition: 1024 * 1024,
       maxBytes: context.options.fetchBytesMax ?? 8 * 1024 * 1024,
-      maxWaitTimeInMs: 100,
+      minBytes: gatherMs === undefined ? 1 : GATHERED_BYTES,
+      maxWaitTimeInMs: gatherMs ?? 100,
       metadataMaxAge: METADATA_MS_MAX,
       // Many retries, because a new consumer is a new member and the group would wait for the old session to expire.
       // kafkajs must not restart after a crash: the subscription creates a new consumer.

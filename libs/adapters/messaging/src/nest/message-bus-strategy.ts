@@ -26,7 +26,7 @@ import { isMasked } from './bus-errors.js';
 
 export interface MessageBusStrategyOptions extends Pick<
   SubscribeOptions,
-  'group' | 'from' | 'positions' | 'commits' | 'fetchBytesMax' | 'partitionsConcurrent'
+  'group' | 'from' | 'positions' | 'commits' | 'fetchBytesMax' | 'gatherMs' | 'partitionsConcurrent'
 > {
   /** Topics to create before subscribing; retried while the bus is down. */
   readonly ensureTopics?: readonly TopicSpec[];
