@@ -1,4 +1,13 @@
-import { spread, toTable } from './report.js';
+import { spread, spreadWithInterval, toTable } from './report.js';
+
+test.each([
+  [5, undefined],
+  [6, [1, 6]],
+  [9, [2, 8]],
+  [20, [6, 15]],
+])('the interval of the median of %i samples lies between the ranks of the sign test', (n, ranks) => {
+  expect(spreadWithInterval(Array.from({ length: n }, (_, at) => n - at)).interval).toEqual(ranks);
+});
 
 describe('spread', () => {
   const cases = [

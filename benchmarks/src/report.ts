@@ -13,6 +13,8 @@ export interface BenchResult {
   readonly p95?: number;
   readonly p99?: number;
   readonly max?: number;
+  /** The true median lies in this range with a confidence of at least 95%. */
+  readonly interval?: readonly [low: number, high: number];
   /** The longest pause tolerated at these settings. A detection time means nothing without it. */
   readonly pauseTolerated?: string;
   /** The other system in the same run, if this row is about one. */
@@ -35,6 +37,17 @@ export function spread(
   return { n: sorted.length, p50: rank(0.5), p90: rank(0.9), p95: rank(0.95), p99: rank(0.99), max: sorted.at(-1)! };
 }
 
+/** Adds the interval of the median by the sign test, which assumes no distribution. It needs six samples. */
+export function spreadWithInterval(
+  samples: readonly number[],
+): ReturnType<typeof spread> & Pick<BenchResult, 'interval'> {
+  const [sorted, n] = [samples.toSorted((a, b) => a - b), samples.length];
+  // `chance` is that of exactly `rank` samples below the median, and `tail` that of at most so many.
+  let rank = 0;
+  for (let chance = 0.5 ** n, tail = chance; tail <= 0.025; tail += chance) chance *= (n - rank) / ++rank;
+  return { ...spread(samples), ...(rank > 0 && { interval: [sorted[rank - 1]!, sorted[n - rank]!] as const }) };
+}
+
 export const formatFigure = (value: number | undefined): string => {
   if (value === undefined) return '';
   return Math.abs(value) >= 100 || Number.isInteger(value)
@@ -43,7 +56,21 @@ export const formatFigure = (value: number | undefined): string => {
 };
 
 export function toTable(report: BenchReport): string {
-  const header = ['case', 'metric', 'unit', 'n', 'value', 'p50', 'p90', 'p95', 'p99', 'max', 'pause tolerated', 'peer'];
+  const header = [
+    'case',
+    'metric',
+    'unit',
+    'n',
+    'value',
+    'p50',
+    'interval',
+    'p90',
+    'p95',
+    'p99',
+    'max',
+    'pause tolerated',
+    'peer',
+  ];
   const rows = report.results.map((row) => [
     row.case,
     row.metric,
@@ -51,6 +78,7 @@ export function toTable(report: BenchReport): string {
     String(row.n),
     formatFigure(row.value),
     formatFigure(row.p50),
+    row.interval?.map(formatFigure).join(' to ') ?? '',
     formatFigure(row.p90),
     formatFigure(row.p95),
     formatFigure(row.p99),

@@ -1,7 +1,17 @@
 /** Made-up reports of every part of the headline run, with the rows that its tables read. */
 import type { Measurement, Measurements, PartName } from '../src/headline/parts.js';
 import type { BenchResult } from '../src/report.js';
-import { ADDED, BARE_CPU, GRAPHQL_LOAD, IDLE, MEMORY, SHARE, START, USUAL_LOADS } from '../src/wide/agent-figures.js';
+import {
+  ADDED,
+  BARE_CPU,
+  GRAPHQL_LOAD,
+  IDLE,
+  MEMORY,
+  NEST_LOADS,
+  SHARE,
+  START,
+  USUAL_LOADS,
+} from '../src/wide/agent-figures.js';
 
 const value = (about: string, metric: string, figure: number, more: Partial<BenchResult> = {}): BenchResult => ({
   case: about,
@@ -68,7 +78,7 @@ const RESULTS: Record<PartName, BenchResult[]> = {
   proxy: ['our gateway', 'http-proxy-3 2.0.1', 'HAProxy 2.6.0', 'nginx 1.22.0'].map((name, at) =>
     sample(name, 'requests per CPU second', 4321 * (at + 1)),
   ),
-  agent: [...USUAL_LOADS, GRAPHQL_LOAD, START, IDLE].flatMap((load, row) => [
+  agent: [...USUAL_LOADS, GRAPHQL_LOAD, START, IDLE, ...NEST_LOADS].flatMap((load, row) => [
     sample(load, BARE_CPU, 100 * (row + 1), { peer: 'bare' }),
     ...['bare again', 'Muster', 'Sentry', 'dd-trace'].flatMap((peer, at) => [
       sample(load, ADDED, 10 * at * (row + 1), { peer }),

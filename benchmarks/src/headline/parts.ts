@@ -64,7 +64,7 @@ export const PARTS = {
     minutesMax: 5,
     programs: ['haproxy', 'nginx'],
   },
-  agent: { command: 'agent-cost', smokeCommand: 'agent-cost --rounds 1', minutesMax: 12, programs: ['java'] },
+  agent: { command: 'agent-cost', smokeCommand: 'agent-cost --rounds 1', minutesMax: 20, programs: ['java'] },
   scale: {
     command: 'scale --compact --members 10000 --seconds 10 --reads 3 --kills 3',
     smokeCommand: 'scale --compact --members 200 --seconds 2 --reads 1 --kills 2',

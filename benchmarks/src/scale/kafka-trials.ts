@@ -9,7 +9,7 @@ import { machineConditions } from '../conditions.js';
 import { built } from '../intake.js';
 import { threadsOf } from '../processes.js';
 import { printLine } from '../progress.js';
-import { type BenchResult, spread } from '../report.js';
+import { type BenchResult, spread, spreadWithInterval } from '../report.js';
 import { LargeCluster, WAIT_MS_MAX } from './large-cluster.js';
 import { type Transition, Transitions } from './transitions.js';
 
@@ -90,7 +90,8 @@ async function measureShare({ group }: LargeCluster, seconds: number): Promise<n
 /** One coordinator gets the same heartbeats spread and bunched, in turns. Then a few members freeze, and are killed. */
 async function compareArrivals(subjects: readonly Subject[], seconds: number): Promise<Row[]> {
   await using cleanup = new AsyncDisposableStack();
-  const clusters = await Promise.all(subjects.map(({ start }) => settled(start(VICTIMS, 1), cleanup)));
+  const clusters: LargeCluster[] = [];
+  for (const { start } of subjects) clusters.push(await settled(start(VICTIMS, 1), cleanup));
   await sleep(WARM_UP_MS);
   const measureAndSwitch = async (cluster: LargeCluster): Promise<number> => {
     const share = await measureShare(cluster, seconds);
@@ -102,9 +103,9 @@ async function compareArrivals(subjects: readonly Subject[], seconds: number): P
     while (rounds.length < ROUNDS) rounds.push([await measureAndSwitch(cluster), await measureAndSwitch(cluster)]);
     await sleep(SETTLE_MS);
     const rows = [
-      { metric: 'spread heartbeats, of one core', unit: '%', ...spread(rounds.map(([own]) => own)) },
-      { metric: 'bunched heartbeats, of one core', unit: '%', ...spread(rounds.map(([, own]) => own)) },
-      { metric: 'spread against bunched', unit: 'ratio', ...spread(rounds.map(([a, b]) => a / b)) },
+      { metric: 'spread heartbeats, of one core', unit: '%', ...spreadWithInterval(rounds.map(([own]) => own)) },
+      { metric: 'bunched heartbeats, of one core', unit: '%', ...spreadWithInterval(rounds.map(([, own]) => own)) },
+      { metric: 'spread against bunched', unit: 'ratio', ...spreadWithInterval(rounds.map(([a, b]) => a / b)) },
       ...(await harmVictims(cluster, 'SIGSTOP', 'SUSPECT')),
       ...(await harmVictims(cluster, 'SIGKILL', 'DOWN')),
     ];

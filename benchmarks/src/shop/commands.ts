@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import type { CorpusOptions } from '../corpus/corpus.js';
 import type { RowOptions } from '../corpus/row/rows.js';
 import type { BenchReport } from '../report.js';
+import type { AgentCostOptions } from '../wide/agent-cost.js';
 import { AGENT_ROUNDS } from '../wide/agent-figures.js';
 import type { IncidentOptions } from './incidents.js';
 
@@ -69,10 +70,14 @@ export function addShopBenchmarks(
     );
   program
     .command('agent-cost')
-    .description('CPU and memory that the preload, Sentry and dd-trace add to queries, records, errors and GraphQL')
+    .description(
+      'CPU and memory that the preload, Sentry and dd-trace add to queries, NestJS, records, errors and GraphQL',
+    )
     .option('--rounds <n>', 'for each load', count, AGENT_ROUNDS)
+    .option('--only <files...>', 'some of orders.cjs, nest.cjs, consumer.cjs and graphql.cjs')
+    .option('--release <commit>', 'a past release whose agent runs in place of Sentry and dd-trace')
     .option('--json', 'machine-readable')
-    .action(async (options: { rounds: number; json?: boolean }) =>
+    .action(async (options: AgentCostOptions & { json?: boolean }) =>
       print(await (await import('../wide/agent-cost.js')).agentCost(options), options.json),
     );
   program

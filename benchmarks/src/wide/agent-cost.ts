@@ -3,24 +3,40 @@
  * same work in short turns, so the machine's noise meets all. Only a process's own turns count, because the time between
  * them depends on the other variants and on the machine. What it costs to wait is measured apart.
  */
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort, TestProcess, until } from '@muster/testing';
 import { machineConditions, packageVersion } from '../conditions.js';
 import { withInstalled } from '../corpus/deploy/install.js';
 import { PRELOAD } from '../corpus/deploy/instance.js';
+import { built } from '../intake.js';
 import { cpuSecondsOf, memoryOf, threadsOf } from '../processes.js';
 import { printLine } from '../progress.js';
-import { type BenchReport, type BenchResult, spread } from '../report.js';
+import { type BenchReport, type BenchResult, spreadWithInterval } from '../report.js';
 import { ADDED, BARE_CPU, IDLE, MEMORY, SHARE, START, type VariantName } from './agent-figures.js';
 import { type Load, ORDERS, type Program } from './agent-loads.js';
 import { type Stage, startStage } from './agent-stage.js';
 
 export interface AgentCostOptions {
   readonly rounds: number;
+  /** The commit of a past release, whose agent then runs in place of Sentry and dd-trace. */
+  readonly release?: string | undefined;
+  /** The files of the programs to run. Default: all. */
+  readonly only?: readonly string[] | undefined;
+}
+
+type Variant = readonly [name: VariantName, nodeOptions: string];
+
+interface Setting {
+  readonly cwd: string;
+  readonly stage: Stage;
+  readonly rounds: number;
+  readonly variants: readonly Variant[];
 }
 
 interface Running {
+  readonly name: VariantName;
   readonly port: number;
   readonly pid: number;
   readonly startCpuMicros: number;
@@ -28,34 +44,52 @@ interface Running {
 
 const APPLICATION = { name: 'observed', source: 'benchmarks/applications/observed', env: {} };
 /** Each is compared with the first. The second shows the noise. */
-const VARIANTS: readonly (readonly [name: VariantName, nodeOptions: string])[] = [
+const OWN_VARIANTS: readonly Variant[] = [
   ['bare', ''],
   ['bare again', ''],
   ['Muster', PRELOAD],
+];
+const PEERS: readonly Variant[] = [
   ['Sentry', '--import ./sentry.mjs'],
   ['dd-trace', '--require dd-trace/init'],
 ];
 /** V8 sizes the young generation by the recent load, which moves the memory by more than we measure. */
 const FIXED_HEAP = '--max-semi-space-size=16';
-const TURNS_PER_ROUND = 2 * VARIANTS.length;
+/** Each variant comes first equally often. */
+const countTurns = (variants: readonly unknown[]): number => 2 * variants.length;
 const IDLE_SECONDS = 10;
 const WAIT_MS_MAX = 120_000;
 
-export const agentCost = ({ rounds }: AgentCostOptions): Promise<BenchReport> =>
+export const agentCost = ({ rounds, release, only }: AgentCostOptions): Promise<BenchReport> =>
   withInstalled(APPLICATION, async (folder) => {
     await using cleanup = new AsyncDisposableStack();
+    const variants = [...OWN_VARIANTS, ...(release === undefined ? PEERS : [unpackPastAgent(release, folder)])];
     const stage = await startStage(cleanup);
     const results: BenchResult[] = [];
-    for (const program of stage.programs) results.push(...(await measureProgram(program, folder, stage, rounds)));
+    for (const program of stage.programs.filter(({ file }) => only?.includes(file) ?? true))
+      results.push(...(await measureProgram(program, { cwd: folder, stage, rounds, variants })));
     const versionOf = (name: string): string => packageVersion(name, join(folder, 'package.json'));
-    const versions = { Sentry: versionOf('@sentry/node'), 'dd-trace': versionOf('dd-trace') };
+    const versions: BenchReport['conditions'] =
+      release !== undefined
+        ? { 'past Muster': release }
+        : { Sentry: versionOf('@sentry/node'), 'dd-trace': versionOf('dd-trace') };
     return { bench: 'agent-cost', conditions: { ...machineConditions(), ...versions }, results };
   });
 
-async function measureProgram(program: Program, cwd: string, stage: Stage, rounds: number): Promise<BenchResult[]> {
+function unpackPastAgent(release: string, folder: string): Variant {
+  const past = join(folder, 'past');
+  execFileSync(process.execPath, [join('tools', 'run.cjs'), '--pack', past], { cwd: built(release) });
+  execFileSync('sh', ['-c', 'tar -xzf muster-agent-*.tgz'], { cwd: past });
+  return ['past Muster', '--require ./past/package/register.cjs'];
+}
+
+const isAgent = (name: VariantName): boolean => name === 'Muster' || name === 'past Muster';
+
+async function measureProgram(program: Program, setting: Setting): Promise<BenchResult[]> {
+  const { cwd, stage, rounds, variants } = setting;
   await using cleanup = new AsyncDisposableStack();
   const all: Running[] = [];
-  for (const [name, options] of VARIANTS) {
+  for (const [name, options] of variants) {
     const port = await freePort();
     await program.prepare?.(port);
     const env = {
@@ -67,23 +101,24 @@ async function measureProgram(program: Program, cwd: string, stage: Stage, round
     const child = cleanup.adopt(new TestProcess(process.execPath, [program.file], { cwd, env }), (own) => own.stop());
     const isReady = async (): Promise<boolean> => {
       if (child.hasEnded) throw new Error(`${program.file} as '${name}' has ended with ${child.report()}`);
-      return (name !== 'Muster' || child.output.includes(' joined ')) && (await answers(port));
+      return (!isAgent(name) || child.output.includes(' joined ')) && (await answers(port));
     };
     await until(`${program.file} as '${name}' answers`, isReady, WAIT_MS_MAX);
-    all.push({ port, pid: child.pid, startCpuMicros: 1e6 * cpuSecondsOf([child.pid]) });
+    all.push({ name, port, pid: child.pid, startCpuMicros: 1e6 * cpuSecondsOf([child.pid]) });
   }
   const starts = [
-    ...listCpuRows(START, [all.map(({ startCpuMicros }) => startCpuMicros)]),
+    ...listCpuRows(START, all, [all.map(({ startCpuMicros }) => startCpuMicros)]),
     ...listMemoryRows(START, all),
   ];
   const results = program === ORDERS ? starts : [];
   for (const load of program.loads) {
     stage.exports.clear();
     results.push(...(await measureLoad(load, all, rounds)));
+    if (!variants.some((variant) => PEERS.includes(variant))) continue;
     for (const kind of load.fails || program.isTracedBySentry ? ['traces', 'envelope'] : ['traces'])
       await until(`a peer has sent its ${kind} for ${load.name}`, async () => stage.exports.has(kind), WAIT_MS_MAX);
   }
-  await untilCounted(program, stage, rounds);
+  await untilCounted(program, setting);
   if (program === ORDERS) results.push(...(await measureIdle(all)));
   return results;
 }
@@ -102,20 +137,22 @@ async function measureIdle(all: readonly Running[]): Promise<BenchResult[]> {
   await sleep(1000 * IDLE_SECONDS);
   const micros = all.map((running, at) => (readMicros(running) - before[at]!) / IDLE_SECONDS);
   // A bare process uses next to nothing, so a share of that has no meaning.
-  return listCpuRows(IDLE, [micros]).filter(({ metric }) => metric !== SHARE);
+  return listCpuRows(IDLE, all, [micros]).filter(({ metric }) => metric !== SHARE);
 }
 
 /** Resolves with the microseconds that each variant has used for one request or record, in all its threads. */
 async function playRound(load: Load, all: readonly Running[]): Promise<number[]> {
-  const micros = all.map(() => 0);
-  for (let turn = 0; turn < TURNS_PER_ROUND; turn++)
-    for (const place of all.keys()) {
-      // The order rotates, because a process may still be busy when the turn of the next one begins.
-      const at = (turn + place) % all.length;
-      const before = readMicros(all[at]!);
-      await load.play(all[at]!.port, load.perTurn);
-      micros[at]! += (readMicros(all[at]!) - before) / (TURNS_PER_ROUND * load.perTurn);
-    }
+  const [micros, turns] = [all.map(() => 0), countTurns(all)];
+  const play = async (at: number, count: number): Promise<void> => {
+    const before = readMicros(all[at]!);
+    await load.play(all[at]!.port, count);
+    micros[at]! += (readMicros(all[at]!) - before) / (turns * load.perTurn);
+  };
+  if (load.isPaced) await Promise.all(all.map((_, at) => play(at, turns * load.perTurn)));
+  // The order rotates, because a process may still be busy when the turn of the next one begins.
+  else
+    for (let turn = 0; turn < turns; turn++)
+      for (const place of all.keys()) await play((turn + place) % all.length, load.perTurn);
   return micros;
 }
 
@@ -127,13 +164,17 @@ async function measureLoad(load: Load, all: readonly Running[], rounds: number):
   const samples: number[][] = [];
   while (samples.length < rounds) samples.push(await playRound(load, all));
   printLine(`agent-cost: ${load.name}, at a load of ${machineConditions()['load before']}`);
-  return [...listCpuRows(load.name, samples), ...listMemoryRows(load.name, all)];
+  return [...listCpuRows(load.name, all, samples), ...listMemoryRows(load.name, all)];
 }
 
 /** Waits until the agent has reported all the work, failures and queries of the program. */
-async function untilCounted({ loads }: Program, stage: Stage, rounds: number): Promise<void> {
+async function untilCounted({ loads }: Program, { stage, rounds, variants }: Setting): Promise<void> {
+  const agentCount = variants.filter(([name]) => isAgent(name)).length;
   const sum = (some: readonly Load[], each: (load: Load) => number): number =>
-    some.reduce((all, load) => all + each(load) * load.perTurn * (load.warmUpTurns + rounds * TURNS_PER_ROUND), 0);
+    some.reduce(
+      (all, load) => all + agentCount * each(load) * load.perTurn * (load.warmUpTurns + rounds * countTurns(variants)),
+      0,
+    );
   const expectMetric = (name: string, label: string, count: number): Promise<unknown> =>
     until(`${name} of ${label} is ${count}`, async () => (await stage.readMetric(name, label)) >= count, WAIT_MS_MAX);
   for (const [route, ofRoute] of Map.groupBy(loads, (load) => load.route)) {
@@ -156,13 +197,13 @@ async function untilCounted({ loads }: Program, stage: Stage, rounds: number): P
 }
 
 /** Each sample holds the microseconds of all variants. */
-const listCpuRows = (name: string, samples: readonly (readonly number[])[]): BenchResult[] =>
-  VARIANTS.flatMap(([peer], at) => {
+const listCpuRows = (name: string, all: readonly Running[], samples: readonly (readonly number[])[]): BenchResult[] =>
+  all.flatMap(({ name: peer }, at) => {
     const row = (metric: string, unit: string, of: (own: number, bare: number) => number): BenchResult => ({
       case: name,
       metric,
       unit,
-      ...spread(samples.map((micros) => of(micros[at]!, micros[0]!))),
+      ...spreadWithInterval(samples.map((micros) => of(micros[at]!, micros[0]!))),
       peer,
     });
     if (at === 0) return [row(BARE_CPU, 'µs', (own) => own)];
@@ -171,12 +212,14 @@ const listCpuRows = (name: string, samples: readonly (readonly number[])[]): Ben
 
 function listMemoryRows(name: string, all: readonly Running[]): BenchResult[] {
   const mebibytes = all.map(({ pid }) => memoryOf(pid).anonymousBytes / 2 ** 20);
-  return VARIANTS.map(([peer], at) => ({
-    case: name,
-    metric: MEMORY,
-    unit: 'MiB',
-    n: 1,
-    value: mebibytes[at]! - mebibytes[0]!,
-    peer,
-  })).slice(1);
+  return all
+    .map(({ name: peer }, at) => ({
+      case: name,
+      metric: MEMORY,
+      unit: 'MiB',
+      n: 1,
+      value: mebibytes[at]! - mebibytes[0]!,
+      peer,
+    }))
+    .slice(1);
 }

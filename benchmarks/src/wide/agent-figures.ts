@@ -2,7 +2,7 @@
 import { type BenchReport, formatFigure } from '../report.js';
 import type { Timing } from './ranking.js';
 
-export type VariantName = 'bare' | 'bare again' | 'Muster' | 'Sentry' | 'dd-trace';
+export type VariantName = 'bare' | 'bare again' | 'Muster' | 'past Muster' | 'Sentry' | 'dd-trace';
 
 export const AGENT_ROUNDS = 7;
 /** Sentry does not trace under these loads. */
@@ -13,8 +13,9 @@ export const USUAL_LOADS = [
   'a Kafka record',
   'an error storm',
 ] as const;
+export const NEST_LOADS = ['a NestJS request', 'the same at 50 a second'] as const;
 export const GRAPHQL_LOAD = '500 GraphQL fields';
-export type LoadName = (typeof USUAL_LOADS)[number] | typeof GRAPHQL_LOAD;
+export type LoadName = (typeof USUAL_LOADS | typeof NEST_LOADS)[number] | typeof GRAPHQL_LOAD;
 export const START = 'the start';
 export const IDLE = 'an idle second';
 export const BARE_CPU = 'CPU';
@@ -31,7 +32,7 @@ export function readFigure({ results }: BenchReport, name: string, metric: strin
 
 /** A timing holds what the agent adds to one request, record or start, beside what the cheapest peer adds. */
 export const listAgentTimings = (report: BenchReport): Timing[] =>
-  [...USUAL_LOADS, GRAPHQL_LOAD, START].map((name) => {
+  [...USUAL_LOADS, ...NEST_LOADS, GRAPHQL_LOAD, START].map((name) => {
     const addedMs = (variant: VariantName): number => readFigure(report, name, ADDED, variant) / 1000;
     const cheapest = addedMs('Sentry') <= addedMs('dd-trace') ? 'Sentry' : 'dd-trace';
     const shares = (['bare again', 'Muster', 'Sentry', 'dd-trace'] as const).map(

@@ -1,4 +1,5 @@
 /** The programs in `applications/observed`, and the work that each gets while its CPU time is measured. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Producer } from 'kafkajs';
 import { request } from 'undici';
 import type { LoadName } from './agent-figures.js';
@@ -13,6 +14,8 @@ export interface Load {
   readonly warmUpTurns: number;
   readonly queries?: number;
   readonly fails?: boolean;
+  /** True if the work comes at a low rate. The variants then get it at the same time, and their waiting counts too. */
+  readonly isPaced?: boolean;
   readonly play: (port: number, count: number) => Promise<void>;
 }
 
@@ -26,24 +29,34 @@ export interface Program {
 }
 
 export const ORDERS_TABLE = `CREATE TABLE orders (id int PRIMARY KEY, item text, cents int);
-  INSERT INTO orders SELECT id, 'Tea ' || id, 100 + id FROM generate_series(1, 100) id`;
+  INSERT INTO orders SELECT id, 'Tea ' || id, 100 + id FROM generate_series(1, 100) id;
+  CREATE TABLE purchases (id serial PRIMARY KEY, "productId" int, email text, cents int);
+  CREATE INDEX ON purchases (email, id)`;
 
 /** There are fewer callers than connections in the pool of `pg`, so no query waits for one. */
 const CALLERS = 8;
 const CUSTOMERS = 1000;
+const PACE_MS = 20;
+const PURCHASE = {
+  method: 'POST',
+  headers: { 'content-type': 'application/json', authorization: 'Bearer only-for-tests' },
+  body: JSON.stringify({ productId: 7, quantity: 2, email: 'customer@example.com' }),
+} as const;
 const PRODUCTS = {
   method: 'POST',
   headers: { 'content-type': 'application/json' },
   body: JSON.stringify({ query: '{ products { id name cents stock price } }' }),
 } as const;
 
-async function expectAnswer(port: number, path: string, start: string, options?: typeof PRODUCTS): Promise<void> {
+type Posted = Parameters<typeof request>[1];
+
+async function expectAnswer(port: number, path: string, start: string, options?: Posted): Promise<void> {
   const text = await (await request(`http://127.0.0.1:${port}${path}`, options)).body.text();
   if (!text.startsWith(start)) throw new Error(`The answer to ${path} was ${text.slice(0, 100)}`);
 }
 
 const asking =
-  (path: string, start: string, options?: typeof PRODUCTS): Load['play'] =>
+  (path: string, start: string, options?: Posted): Load['play'] =>
   async (port, count) => {
     let left = count;
     const call = async (): Promise<void> => {
@@ -75,6 +88,32 @@ export const ORDERS: Program = {
       queries: 1,
       fails: true,
       play: asking('/invoices/1', '{"error":'),
+    },
+  ],
+};
+
+const PURCHASES = { route: 'POST /purchases', queries: 3 };
+
+export const NEST: Program = {
+  file: 'nest.cjs',
+  loads: [
+    {
+      ...PURCHASES,
+      name: 'a NestJS request',
+      perTurn: 24,
+      warmUpTurns: 200,
+      play: asking('/purchases', '{"id":', PURCHASE),
+    },
+    {
+      ...PURCHASES,
+      name: 'the same at 50 a second',
+      perTurn: 15,
+      warmUpTurns: 5,
+      isPaced: true,
+      async play(port, count) {
+        for (let sent = 0; sent < count; sent++)
+          await Promise.all([sleep(PACE_MS), expectAnswer(port, '/purchases', '{"id":', PURCHASE)]);
+      },
     },
   ],
 };

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { NotifyingCluster } from '@muster/test-cluster';
-import { OwnPostgres, startOwnKafka } from '@muster/test-servers';
+import { OwnPostgres, OwnServer, startOwnKafka } from '@muster/test-servers';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
-import { consumerFedBy, GRAPHQL, ORDERS, ORDERS_TABLE, type Program } from './agent-loads.js';
+import { consumerFedBy, GRAPHQL, NEST, ORDERS, ORDERS_TABLE, type Program } from './agent-loads.js';
 
 export interface Stage {
   readonly programs: readonly Program[];
@@ -21,14 +21,17 @@ export async function startStage(cleanup: AsyncDisposableStack): Promise<Stage> 
   const postgres = cleanup.adopt(await OwnPostgres.start(), stop);
   await postgres.ask(ORDERS_TABLE);
   const broker = cleanup.adopt(await startOwnKafka(process.env, { 'group.initial.rebalance.delay.ms': '0' }), stop);
+  const redis = cleanup.adopt(await OwnServer.start('redis'), stop);
   const { group } = cleanup.adopt(await NotifyingCluster.start(), stop);
   const exports = new Set<string>();
   const collector = await startCollector(exports, cleanup);
   return {
-    programs: [ORDERS, await connectConsumer(broker.url, cleanup), GRAPHQL],
+    programs: [ORDERS, NEST, await connectConsumer(broker.url, cleanup), GRAPHQL],
     variables: {
       NODE_ENV: 'production',
       DATABASE_URL: postgres.url,
+      REDIS_URL: redis.url,
+      RATES_URL: `http://${collector}/rates`,
       KAFKA_BROKER: broker.url,
       MUSTER_CLUSTER_COORDINATORS: group.urls.join(),
       // The peers talk to the collector only.
@@ -48,7 +51,7 @@ export async function startStage(cleanup: AsyncDisposableStack): Promise<Stage> 
   };
 }
 
-/** Resolves with the address of a server that accepts every export. */
+/** Resolves with the address of a server that accepts every export, and answers any other request too. */
 async function startCollector(exports: Set<string>, cleanup: AsyncDisposableStack): Promise<string> {
   const collector = createServer((from, to) => {
     const kind = /\/(traces|envelope)\b/.exec(from.url ?? '')?.[1];
