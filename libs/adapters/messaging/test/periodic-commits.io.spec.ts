@@ -24,6 +24,8 @@ async function readUntilCommitted(bus: MessageBus, committed: () => Promise<unkn
       positions: async () => new Map(),
       commits: 'periodic',
       fetchBytesMax: 1000,
+      // Coordinators read like this. The records are far fewer than a broker gathers, and must arrive all the same.
+      gatherMs: 80,
       onBatch: async ({ records }) => void (handled += records.length),
     });
     await until('offset 3 is committed', async () => Number(await committed()) === 3);
