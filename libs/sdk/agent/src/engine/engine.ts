@@ -19,6 +19,7 @@ import { ProcessVitals } from '../vitals/process-vitals.js';
 import { HeartbeatRouter } from './heartbeat-router.js';
 import { nextBeat, towardsTick } from './beat-schedule.js';
 import { LANE_CODES, LaneChangeLog } from './lane-change-log.js';
+import { MainRest } from './main-rest.js';
 import { mainThreadTimes } from './main-thread-times.js';
 import { MainWatch } from './main-watch.js';
 import {
@@ -41,6 +42,8 @@ import { StrainEvidence } from './strain-evidence.js';
 const POLL_MS = 50;
 /** Polls are this far apart while the main loop moves and no probe runs, because wake-ups cost an idle process CPU. */
 const POLL_MS_AT_REST = 200;
+/** Polls are this far apart while the main loop is idle. It must be below `STALLED_MS`, or stalls are reported late. */
+const POLL_MS_MAIN_IDLE = 500;
 /** An engine in the main thread polls this rarely while no answer is due. It must be below a lane's `SILENT_MS_MAX`. */
 const POLL_MS_IDLE = 1000;
 /** The main loop counts as lagging only after this time, which is three of its ticks. */
@@ -70,6 +73,7 @@ export class Engine {
   private readonly shared: SharedCounters;
   private readonly vitals: ProcessVitals;
   private readonly watch = new MainWatch({ markMs: TICK_MS, graceMs: MAIN_GRACE_MS, threadTimes: mainThreadTimes });
+  private readonly rest = new MainRest();
   private readonly lanes: DirectLanes;
   private readonly router: HeartbeatRouter;
   private readonly prober: WitnessProber;
@@ -303,14 +307,20 @@ export class Engine {
     if (this.pollDueMs > this.timers.nowMs() + withinMsMax) this.pollIn(withinMsMax);
   }
 
+  private choosePollMs(): number {
+    if (!this.setup.watchesMain) return this.lanes.isAnswerOwed ? POLL_MS_AT_REST : POLL_MS_IDLE;
+    return this.rest.poll(this.shared.get('mainMark'), this.shared.get('mainIdleMs'))
+      ? POLL_MS_MAIN_IDLE
+      : POLL_MS_AT_REST;
+  }
+
   private poll(): void {
     // The fired timer is forgotten, because cancelling it in `pollIn` would only cost time.
     this.polling = undefined;
     const nowMs = this.timers.nowMs();
     const lateMs = Math.max(0, nowMs - this.pollDueMs);
     this.prober.noteLate(lateMs);
-    const restMs = this.setup.watchesMain || this.lanes.isAnswerOwed ? POLL_MS_AT_REST : POLL_MS_IDLE;
-    this.pollIn(this.prober.isProbing ? POLL_MS : untilTickMs(restMs, nowMs));
+    this.pollIn(this.prober.isProbing ? POLL_MS : untilTickMs(this.choosePollMs(), nowMs));
     this.lanes.poll(nowMs, lateMs);
     if (!this.setup.watchesMain) return;
     if (lateMs >= PAUSE_LOGGED_MS)

@@ -3,7 +3,7 @@
  * its ES modules and the bundles of Next.js cannot be reached.
  */
 import type { ServerResponse } from 'node:http';
-import { constants, gunzipSync } from 'node:zlib';
+import { createRequire } from 'node:module';
 import { jsonIn, pathOf } from '@muster/base';
 import { classOfStatus, copyText } from '@muster/counting';
 import { type Fields, fieldsOf, safely } from '../hooks/guards.js';
@@ -116,6 +116,8 @@ export class TrpcAnswer {
   private readText(): string {
     const body = Buffer.concat(this.pieces);
     if (body[0] !== 0x1f) return body.toString();
+    // zlib is loaded only here, because it takes memory and few programs need it.
+    const { constants, gunzipSync } = createRequire(import.meta.url)('node:zlib') as typeof import('node:zlib');
     // The flush accepts a body whose end was not kept.
     const options = { finishFlush: constants.Z_SYNC_FLUSH, maxOutputLength: BYTES_MAX };
     return safely(() => gunzipSync(body, options).toString()) ?? '';

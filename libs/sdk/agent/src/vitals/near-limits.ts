@@ -1,6 +1,5 @@
 /** Notices when the heap or the file descriptors of this process near their limit. */
-import { readFileSync, statSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
+import { readdir, readFileSync, statSync } from 'node:fs';
 import { constants, type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import type { NearLimit } from '@muster/contracts';
@@ -75,9 +74,8 @@ export class NearLimits {
     if (size > 0) return note(size);
     if (nowMs - this.listedAtMs < LIST_EVERY_MS) return;
     this.listedAtMs = nowMs;
-    readdir(DESCRIPTORS).then(
-      ({ length }) => note(length),
-      (error: unknown) => note(fieldsOf(error).code === 'EMFILE' ? this.filesMax : 0),
+    readdir(DESCRIPTORS, (error, names) =>
+      note(error === null ? names.length : error.code === 'EMFILE' ? this.filesMax : 0),
     );
   }
 
