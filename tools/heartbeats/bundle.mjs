@@ -5,11 +5,11 @@ import { rolldown } from 'rolldown';
 
 /**
  * The player calls these exports. They are found by name, so that their files may move between two commits. A second
- * name after `|` is the one that release 1.4 has.
+ * name after `|` is the one that earlier releases have.
  */
 const HOOKS =
   `Instrumentation Totals|Operations CallTable Tasks noteSent|FlowTable noteKafkaClient enter startingWork noteTick
-  noteLogged noteLoggedLine noteLibraryError exchanges failureOf classOfPg beginCheckout drivers statementsIn beginSend
+  noteLogged noteLoggedLine noteLibraryError exchanges failureOf classOfPg beginCheckout beginHandover|beginCheckout drivers statementsIn beginSend
   clusters noteSubscription handlerOfQueue scheduledJobs followPlatformaticAnswers countOwnWork`.split(/\s+/);
 const ENTRY = '\0hooks';
 

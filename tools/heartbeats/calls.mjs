@@ -85,7 +85,11 @@ function* query(connection, sql, fault) {
 function* useDatabase() {
   const [fault, connection] = [faultOf('db'), {}];
   const isExhausted = fault === 'pool' || pool.held.length >= 10;
-  const checkout = agent.beginCheckout(pool, isExhausted, failureOfPg, ({ held }) => held);
+  // An earlier agent has no handover, and takes the missing second argument to mean that the pool is not exhausted.
+  const checkout =
+    !isExhausted && chance(0.8)
+      ? agent.beginHandover(pool)
+      : agent.beginCheckout(pool, isExhausted, failureOfPg, ({ held }) => held);
   if (isExhausted) yield between(200, 7000);
   if (isExhausted && chance(0.5)) {
     const error = makeError('timeout exceeded when trying to connect');

@@ -57,10 +57,9 @@ export class OperationTable {
   /** The time at which the newest call began that has been answered. */
   private answeredMs = -Infinity;
 
-  begin(name: string, startedMs: number, work: Routed | undefined): Running {
-    const call = { name, startedMs, work, place: -1, hasError: false };
+  /** Lists the shell's own record of the call, from which the waiting operations are worked out on demand. */
+  begin(call: Running): void {
     if (this.running.length < RUNNING_MAX) addPlaced(this.running, call);
-    return call;
   }
 
   remove(call: Running): void {

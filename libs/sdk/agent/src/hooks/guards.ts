@@ -150,7 +150,7 @@ export interface Outcome {
   /** Discards a call whose outcome says nothing about its target. */
   drop(): void;
   /** Runs the application's callback in the context of the work that made the call. */
-  resume?<T>(callback: () => T): T;
+  resume?(callback: Method, self: unknown, args: unknown[]): unknown;
 }
 
 /** Follows each call of a method that takes a callback or returns a promise, unless `begin` returns undefined. */
@@ -192,7 +192,7 @@ export const followedCallback = (callback: Method, outcome: Outcome): Method =>
     } catch {
       // A fault of the agent must never reach the application, so the error is ignored as in `safely`.
     }
-    return outcome.resume ? outcome.resume(() => callback.apply(this, args)) : callback.apply(this, args);
+    return outcome.resume ? outcome.resume(callback, this, args) : callback.apply(this, args);
   };
 
 /** Reports how a promise settles. The caller gets the derived promise, so an unhandled rejection stays unhandled. */

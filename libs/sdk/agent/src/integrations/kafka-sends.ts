@@ -151,6 +151,6 @@ export function beginSend(
       topics.end(send, false);
       call.drop();
     },
-    resume: (callback) => call.resume(callback),
+    resume: (callback, self, args) => call.resume(callback, self, args),
   };
 }

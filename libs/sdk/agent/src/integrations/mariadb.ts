@@ -51,7 +51,7 @@ const begin = (place: Place, rule: CallRule): Call | undefined =>
 const wrapSettler = (call: Call, outcome: 'succeeded' | 'failed', settle: unknown): Method =>
   function (...args) {
     safely(() => call[outcome](args[0]));
-    return call.resume(() => (settle as Method).apply(this, args));
+    return call.resume(settle as Method, this, args);
   };
 
 /** Wraps a method whose arguments are a command, `resolve` and `reject`, and counts each use as a call. */

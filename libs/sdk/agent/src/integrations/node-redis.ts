@@ -104,7 +104,7 @@ const followedExecute = (original: Method): Method =>
     const run = (client: unknown): unknown => {
       hasRun = true;
       safely(() => wait.succeeded(client));
-      return wait.resume?.(() => (task as Method)(client));
+      return wait.resume?.(task as Method, undefined, [client]);
     };
     const [drop, failed] = [() => wait.drop(), (error: unknown) => hasRun || wait.failed(error)];
     return followedPromise(original.call(this, run, ...rest), { succeeded: drop, failed, drop });

@@ -1,12 +1,12 @@
 /** Observes the queries of `pg`, and the wait for its pool. The values of a query are never read. */
-import { type Failure } from '@muster/counting';
+import { type Failure, memoized } from '@muster/counting';
 import { before, fieldsOf, follow } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { CallRule } from '../observe/call.js';
 import { failureOf } from '../observe/failure.js';
 import { classOfPg } from '../observe/pg-errors.js';
-import { beginCheckout, drivers } from '../observe/pools.js';
+import { beginCheckout, beginHandover, drivers } from '../observe/pools.js';
 import { keepForPrisma } from '../observe/prisma-errors.js';
 import { noteLoss } from './connections.js';
 import type { Integration } from './integration.js';
@@ -43,11 +43,13 @@ const QUERY: CallRule = { failureOf: failureOfPg };
 const CONNECT: CallRule = { kind: 'connect', failureOf: (error) => failureOfPg(error) ?? failureOf(error) };
 
 const addresses = new WeakMap<Client, string>();
+/** The clients of one server share one string, because V8 compares equal copies character by character. */
+const shared = memoized((address) => address);
 
 function addressOfClient(client: Client): string {
   const known = addresses.get(client);
   if (known) return known;
-  const address = addressOf(client.host, client.port);
+  const address = shared(addressOf(client.host, client.port));
   addresses.set(client, address);
   return address;
 }
@@ -71,9 +73,11 @@ function patch(exports: { readonly Client: new () => Client }): void {
     candidate instanceof exports.Client ? { scheme: 'postgres', address: addressOfClient(candidate) } : undefined,
   );
   // The base class from `pg-pool` is wrapped and not `pg.Pool`, because other tools wrap the base class too.
-  follow(Object.getPrototypeOf(prototypeOf(exports, 'Pool')), 'connect', (pool: Pool) =>
-    beginCheckout(pool, pool.totalCount - pool.idleCount + pool.waitingCount >= pool.options.max, failureOfPg, inUse),
-  );
+  follow(Object.getPrototypeOf(prototypeOf(exports, 'Pool')), 'connect', (pool: Pool) => {
+    const spare = pool.idleCount - pool.waitingCount;
+    if (spare > 0) return beginHandover(pool, failureOfPg);
+    return beginCheckout(pool, pool.totalCount - spare >= pool.options.max, failureOfPg, inUse);
+  });
 }
 
 export const pg: Integration = { module: 'pg', majors: [7, 8], patches: { 'lib/index.js': patch } };

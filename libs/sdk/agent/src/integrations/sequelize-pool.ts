@@ -1,10 +1,10 @@
 /** Observes the wait for the pool of Sequelize. The integration of the database driver counts its queries. */
 import { follow } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
-import { beginCheckout } from '../observe/pools.js';
+import { beginCheckout, beginHandover } from '../observe/pools.js';
 import type { Integration } from './integration.js';
 
-interface Pool extends Readonly<Record<'using' | 'waiting' | 'maxSize', number>> {
+interface Pool extends Readonly<Record<'available' | 'using' | 'waiting' | 'maxSize', number>> {
   readonly _inUseObjects: readonly { readonly resource: unknown }[];
 }
 
@@ -16,7 +16,9 @@ export const sequelizePool: Integration = {
   patches: {
     'lib/Pool.js': (exports) =>
       follow(prototypeOf(exports, 'Pool'), 'acquire', (pool: Pool) =>
-        beginCheckout(pool, pool.using + pool.waiting >= pool.maxSize, undefined, inUse),
+        pool.available > pool.waiting
+          ? beginHandover(pool)
+          : beginCheckout(pool, pool.using + pool.waiting >= pool.maxSize, undefined, inUse),
       ),
   },
 };

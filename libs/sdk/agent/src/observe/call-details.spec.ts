@@ -4,7 +4,8 @@ import { statementsIn } from '../integrations/statements.js';
 import { CallDetails } from './call-details.js';
 import { CallTable } from './call-table.js';
 import { followContext, routesBy, within } from './context.js';
-import { withHolders } from './pools.js';
+import { failureOf } from './failure.js';
+import { beginHandover, drivers, withHolders } from './pools.js';
 import { Work } from './work.js';
 
 let nowMs: number;
@@ -100,6 +101,34 @@ test('the report of an exhausted pool says which routes hold its connections', (
     { route: 'POST /b', n: 2, of: 3, ms: 1004, idle: 2, ended: 2 },
     { route: 'GET /a', n: 1, of: 3, ms: 1006, idle: 1, ended: 0 },
   ]);
+});
+
+describe('a connection that its pool has ready', () => {
+  const [pool, connection] = [{}, {}];
+  const handOver = (work: Work) => within(work, () => beginHandover(pool, (error) => failureOf(error, 'local'))!);
+  beforeAll(() => void drivers.push(() => ({ scheme: 'postgres', address: 'db:5432' })));
+  afterAll(() => void drivers.pop());
+  afterEach(() => void (CallTable.current = null));
+  beforeEach(() => {
+    CallTable.current = table;
+    handOver(workOn('GET /first')).succeeded(connection);
+  });
+
+  test('is no call, and still has its holder', () => {
+    const work = workOn('GET /b');
+    handOver(work).succeeded(connection);
+    expect([table.all(), work.uses]).toEqual([[], []]);
+    withHolders(table.begin('postgres', 'db:5432', { kind: 'pool' }), [connection], (all) => all);
+    nowMs += 1000;
+    expect(report().holders).toMatchObject([{ route: 'GET /b', n: 1, of: 1 }]);
+  });
+
+  test('becomes a failed call of its work if the pool fails after all', () => {
+    const work = workOn('GET /b');
+    handOver(work).failed(new Error('Cannot use a pool after calling end on the pool'));
+    expect(report().local?.failures).toMatchObject({ failed: 1, class: 'local' });
+    expect(work.uses.map(({ failure }) => failure?.class)).toEqual(['local']);
+  });
 });
 
 test('with the hook for operations switched off, no name of a table leaves the process', () => {

@@ -1,49 +1,25 @@
 /** Follows one call that is under way. Its first outcome is counted for its target, and for the work that made it. */
 import { TRAFFIC_WINDOW_MS } from '@muster/contracts';
-import {
-  classOfStatus,
-  type CountedTarget,
-  type Failure,
-  isCallersFault,
-  POOL_TIMEOUT,
-  type Running,
-  type Use,
-} from '@muster/counting';
-import { fieldsOf, type Outcome } from '../hooks/guards.js';
-import { responsiveMsAt, wasStarved } from '../runtime/stalls.js';
-import { currentWork, within } from './context.js';
+import { classOfStatus, type Failure, POOL_TIMEOUT, type Use } from '@muster/counting';
+import { fieldsOf, type Method, type Outcome } from '../hooks/guards.js';
+import { responsiveMsAt } from '../runtime/stalls.js';
+import { countCallError, explainFailure, linkCall, noteUnfinished } from './call-failure.js';
+import { applyWithin, currentWork, within } from './context.js';
 import { classOf, failureOf } from './failure.js';
 import { noteCheckout } from './holders.js';
 import { noteUnexpected } from './faults.js';
 import { noteCallError } from './handled-errors.js';
-import { noteOrigin, originOf } from './origins.js';
+import { type CallRule, hasChangingMethod, type OpenCall, operationOf, waitsAtProxy } from './open-call.js';
+import { originOf } from './origins.js';
 import type { Cohort } from './pending.js';
 import { hookedErrors } from './process-counter.js';
 import { noteAction, noteWoken } from './self-time.js';
-import { type Connection, type Obstacle, obstacleOf } from './sockets.js';
+import type { Connection } from './sockets.js';
 import { type Target } from './target.js';
 import { isThrottled, mayThrottle, THROTTLED } from './throttling.js';
 import { operationNames } from './work-names.js';
 
-export interface CallRule {
-  /**
-   * Without a kind, the call expects a prompt answer. The other kinds are:
-   * - `connect`: The call opens a connection, and is counted only if it fails.
-   * - `checkout`: The call takes a connection from a pool that has a free one.
-   * - `pool`: The call waits for a connection of an exhausted pool.
-   * - `open-ended`: The call may wait for ever, as a stream does.
-   * - `long-poll`: The call may wait for ever, and its caller may give up at any time without that being a failure.
-   */
-  readonly kind?: 'connect' | 'checkout' | 'pool' | 'open-ended' | 'long-poll';
-  /** True for open-ended calls that are mostly no streams. The wait for such a call counts towards the work's duration. */
-  readonly isAwaited?: boolean;
-  /** If true, giving up on a late answer counts as a timeout, however short the caller's time limit was. */
-  readonly hasShortLimits?: boolean;
-  /** Classifies an error of the call. It returns undefined for an ordinary answer, such as a duplicate key. */
-  readonly failureOf?: (error: unknown) => Failure | undefined;
-  /** Returns another server that is to blame for this failure, and whose own calls already fail. */
-  readonly culpritOf?: (failure: Failure, target: Target) => Target | undefined;
-}
+export type { CallRule };
 
 /** A call that is cancelled sooner than this does not count against the target. */
 const GIVEN_UP_MS = 1000;
@@ -53,25 +29,26 @@ const STREAM_MS = 30_000;
 const TIMEOUT: Failure = { class: 'timeout', code: 'timeout' };
 const ESTABLISHED = { step: undefined };
 const PROXY_UNAUTHORIZED = 407;
-const CHANGING_METHODS: ReadonlySet<string | undefined> = new Set(['POST', 'PUT', 'PATCH', 'DELETE']);
 
-export class Call implements Outcome {
+export class Call implements OpenCall, Outcome {
   /** The target that has last refused credentials. It is used if no context shows which work has made that call. */
   static lastUnauthorized: Target | undefined;
-  operation: Running | undefined;
-  /** Only an HTTP call has a method. */
+  readonly work = currentWork();
+  readonly use: Use | undefined;
+  readonly sinceMs: number;
+  readonly startedMs: number;
+  name = '';
+  isNamed = false;
+  isWrite = false;
+  hasError = false;
+  place = -1;
   method: string | undefined;
-  private readonly startedMs: number;
-  private readonly responsiveMs: number;
-  private readonly cohort: Cohort | undefined;
-  private readonly work = currentWork();
-  private readonly use: Use | undefined;
+  connection: OpenCall['connection'];
+  queuedMs = 0;
   private isOver = false;
-  /** Only HTTP clients tell whether the call has a connection yet, and only `node:http` tells which connection. */
-  private connection: Pick<Connection, 'step'> | 'awaited' | undefined;
+  /** A cohort is the call's coarse time: it only counts the calls that began together. */
+  private readonly cohort: Cohort | undefined;
   private atProxy: Cohort | undefined;
-  /** For how long the call has waited for a free socket before it began. */
-  private queuedMs = 0;
   /** True while the body of an HTTP answer is under way whose head was no failure. */
   private isInBody = false;
   /** Holds the duration up to the head of the answer, while the count of that success waits for the end of the body. */
@@ -79,29 +56,33 @@ export class Call implements Outcome {
 
   constructor(
     readonly target: Target,
-    private readonly rule: CallRule,
+    readonly rule: CallRule,
     private readonly nowMs: () => number,
   ) {
     const { kind } = rule;
-    target.usedAtMs = this.startedMs = nowMs();
-    this.responsiveMs = responsiveMsAt(this.startedMs);
-    if (kind === 'pool') this.cohort = target.atPool.add(this.startedMs);
-    else if (kind === undefined || kind === 'connect') this.cohort = target.atServer.add(this.startedMs);
+    target.usedAtMs = this.sinceMs = nowMs();
+    this.startedMs = responsiveMsAt(this.sinceMs);
+    if (kind === 'pool') this.cohort = target.atPool.add(this.sinceMs);
+    else if (kind === undefined || kind === 'connect') this.cohort = target.atServer.add(this.sinceMs);
     this.use = target.isIgnored ? undefined : this.work?.use(target);
-    this.use?.begin(this.startedMs);
-    noteAction(this.work, this.startedMs);
+    this.use?.begin(this.sinceMs);
+    noteAction(this.work, this.sinceMs);
   }
 
   /** Names the operation of the call. The name is ignored unless the call expects a prompt answer. */
-  named(operation: string | undefined): this {
-    if (operation !== undefined && this.rule.kind === undefined)
-      this.operation = this.target.operations?.begin(operation, this.responsiveMs, this.work);
+  named(operation: string | undefined, isWrite?: boolean): this {
+    const { operations } = this.target;
+    if (operation === undefined || operations === undefined || this.rule.kind !== undefined) return this;
+    this.name = operation;
+    this.isNamed = true;
+    this.isWrite = isWrite ?? operationNames.isWrite(operation);
+    operations.begin(this);
     return this;
   }
 
   /** Runs a callback in the context of the call's work. Drivers would run it in that of the work that opened the connection. */
-  resume<T>(callback: () => T): T {
-    return within(this.work, callback);
+  resume(callback: Method, self: unknown, args: unknown[]): unknown {
+    return applyWithin(this.work, callback, self, args);
   }
 
   get isAtPool(): boolean {
@@ -109,14 +90,14 @@ export class Call implements Outcome {
   }
 
   get isAtProxy(): boolean {
-    return this.connection === 'awaited' && this.target.proxy !== undefined;
+    return waitsAtProxy(this);
   }
 
   /** Ends the wait for a free socket, and begins the call itself. */
   leavePool(rule: CallRule = {}): Call {
     this.succeeded();
-    const call = this.resume(() => new Call(this.target, rule, this.nowMs));
-    call.queuedMs = call.startedMs - this.startedMs;
+    const call = within(this.work, () => new Call(this.target, rule, this.nowMs));
+    call.queuedMs = call.sinceMs - this.sinceMs;
     return call;
   }
 
@@ -125,13 +106,13 @@ export class Call implements Outcome {
     if (this.isOver) return this;
     this.drop();
     if (this.use !== undefined && this.rule.kind === undefined) this.use.count -= 1;
-    return this.resume(() => new Call(target, this.rule, this.nowMs)).named(this.operation?.name);
+    return within(this.work, () => new Call(target, this.rule, this.nowMs)).named(this.isNamed ? this.name : undefined);
   }
 
   awaitConnection(): void {
     this.connection ??= 'awaited';
     if (this.isAtProxy && !this.isOver && this.rule.kind === undefined)
-      this.atProxy ??= this.target.atProxy.add(this.startedMs);
+      this.atProxy ??= this.target.atProxy.add(this.sinceMs);
   }
 
   gotConnection(connection?: Connection): void {
@@ -148,10 +129,10 @@ export class Call implements Outcome {
   succeeded(result?: unknown): void {
     const { kind } = this.rule;
     if (kind === 'pool' || kind === 'checkout')
-      noteCheckout(result, this.work, kind === 'pool' ? this.nowMs() : this.startedMs);
-    const write = this.isOver ? undefined : this.write;
+      noteCheckout(result, { work: this.work, sinceMs: kind === 'pool' ? this.nowMs() : this.sinceMs });
+    const hasWritten = this.isWrite && !this.isOver;
     this.end(undefined);
-    if (write !== undefined) hookedErrors()?.addWrite(this.target.url, write, this.work, this.target.usedAtMs);
+    if (hasWritten) hookedErrors()?.addWrite(this.target.url, this.name, this.work, this.target.usedAtMs);
   }
 
   /**
@@ -162,17 +143,17 @@ export class Call implements Outcome {
     if (this.isOver) return;
     const { refusals } = this.target;
     if (status === PROXY_UNAUTHORIZED && this.target.proxy !== undefined) return this.refusedByProxy(status, request);
-    const throttles = mayThrottle(status) && isThrottled(this.target, status, headers, this.startedMs);
+    const throttles = mayThrottle(status) && isThrottled(this.target, status, headers, this.sinceMs);
     const known = throttles ? THROTTLED.class : classOfStatus(status);
     const code = throttles ? THROTTLED.code : String(status);
     if (status >= 500 && status < 600) return this.end({ class: known ?? 'remote', code }, request);
-    refusals.add(known !== undefined, this.startedMs);
+    refusals.add(known !== undefined, this.sinceMs);
     this.isInBody = known === undefined;
     if (known === undefined) return this.end(undefined);
     if (known === 'auth') Call.lastUnauthorized = this.target;
     const failure = { class: known, code };
-    this.end(refusals.isRefusing(this.startedMs) ? failure : undefined);
-    this.link(failure, request);
+    this.end(refusals.isRefusing(this.sinceMs) ? failure : undefined);
+    linkCall(this, failure, request, this.nowMs());
   }
 
   /** Call it when the whole body of an HTTP answer has arrived, or when the program no longer wants it. */
@@ -186,16 +167,16 @@ export class Call implements Outcome {
   bodyCut(error: unknown): void {
     if (!this.isInBody) return;
     const [failure, nowMs] = [failureOf(error, classOf(error) ?? 'connect'), this.nowMs()];
-    this.link(failure, error);
-    if (this.rule.kind !== undefined || nowMs - this.startedMs >= STREAM_MS) return this.bodyEnded();
+    linkCall(this, failure, error, nowMs);
+    if (this.rule.kind !== undefined || nowMs - this.sinceMs >= STREAM_MS) return this.bodyEnded();
     this.isInBody = false;
     this.uncountedMs = undefined;
     this.target.cutBodyAtMs = nowMs;
-    this.target.add(nowMs, nowMs - this.startedMs, failure);
+    this.target.add(nowMs, nowMs - this.sinceMs, failure);
   }
 
   failed(error: unknown): void {
-    if (this.operation !== undefined) this.operation.hasError = true;
+    this.hasError = true;
     if (!this.target.isIgnored) noteCallError(error, this.work);
     noteUnexpected(error, 'call');
     const { name, cause } = fieldsOf(error);
@@ -205,11 +186,11 @@ export class Call implements Outcome {
     if (this.rule.kind === 'pool' || this.rule.kind === 'checkout') this.failedAtPool(error);
     else if (isTimeout) this.end(TIMEOUT, error);
     else this.end((this.rule.failureOf ?? failureOf)(error) ?? this.withoutBroker(error));
-    if (!this.target.isIgnored) this.countError(error);
+    if (!this.target.isIgnored) countCallError(this, error, this.nowMs());
   }
 
   cancelled(reason?: unknown): void {
-    const waitedMs = this.nowMs() - this.startedMs;
+    const waitedMs = this.nowMs() - this.sinceMs;
     if (waitedMs < GIVEN_UP_MS && !(this.rule.hasShortLimits && this.target.isLate(waitedMs))) this.drop();
     else if (this.rule.kind === 'pool') this.failedAtPool(reason);
     else this.end(TIMEOUT, reason);
@@ -220,7 +201,7 @@ export class Call implements Outcome {
     if (this.isOver) return;
     this.isOver = true;
     if (this.cohort !== undefined) this.cohort.count -= 1;
-    if (this.operation !== undefined) this.target.operations?.remove(this.operation);
+    if (this.isNamed) this.target.operations?.remove(this);
     this.leaveProxy();
     if (this.use !== undefined) this.addTimeToUse(this.use, nowMs);
   }
@@ -233,8 +214,8 @@ export class Call implements Outcome {
     this.drop(nowMs);
     noteWoken(this.work, nowMs);
     if (kind === 'long-poll' && GIVEN_UP.test(given?.code ?? '')) return;
-    const durationMs = responsiveMsAt(nowMs) - this.responsiveMs;
-    const failure = given && this.explain(given, subject, durationMs, nowMs);
+    const durationMs = responsiveMsAt(nowMs) - this.startedMs;
+    const failure = given && explainFailure(this, given, subject, durationMs, nowMs);
     if (kind === 'pool') this.target.addPoolWait(nowMs, durationMs);
     if (failure === undefined) this.endWell(nowMs, durationMs);
     else this.endWithFailure(failure, subject, nowMs, durationMs);
@@ -242,7 +223,7 @@ export class Call implements Outcome {
 
   private addTimeToUse(use: Use, nowMs: number): void {
     const { kind, isAwaited } = this.rule;
-    const durationMs = nowMs - this.startedMs;
+    const durationMs = nowMs - this.sinceMs;
     use.end(nowMs);
     if (kind === 'pool') use.poolMs += durationMs;
     else if (kind === 'connect') use.serverMs += durationMs;
@@ -266,86 +247,28 @@ export class Call implements Outcome {
   private endWithFailure(failure: Failure, subject: unknown, nowMs: number, durationMs: number): void {
     const { target, rule } = this;
     const culprit =
-      failure.class === 'remote' ? rule.culpritOf?.(failure, target) : target.troubledBroker?.(this.startedMs);
-    this.link(failure, subject, culprit);
+      failure.class === 'remote' ? rule.culpritOf?.(failure, target) : target.troubledBroker?.(this.sinceMs);
+    linkCall(this, failure, subject, nowMs, culprit);
     if (culprit === undefined) this.count(nowMs, durationMs, failure);
-  }
-
-  /** Returns the failure with what the process knows about it: that the process itself stalled, or the step that failed. */
-  private explain(failure: Failure, subject: unknown, responsiveMs: number, nowMs: number): Failure {
-    const hasWaited = failure.class === 'timeout' || failure.class === 'pool';
-    if (hasWaited && wasStarved(nowMs - this.startedMs, responsiveMs)) return { ...failure, class: 'starved' };
-    if (failure.step !== undefined || isCallersFault(failure)) return failure;
-    if (this.hasTimedOutAtPool(failure, nowMs)) return { ...failure, class: 'pool', code: POOL_TIMEOUT };
-    const obstacle = obstacleOf(subject) ?? this.findObstacle(failure, nowMs);
-    if (obstacle?.class === 'local') return { ...failure, ...obstacle };
-    const step = this.target.stepOfCall(obstacle?.step, this.isAtProxy);
-    return step === undefined ? failure : { ...failure, step };
-  }
-
-  /** True if the call has spent most of its time limit waiting for a free socket, while the server was well. */
-  private hasTimedOutAtPool(failure: Failure, nowMs: number): boolean {
-    const isOwnTimeout = failure.class === 'timeout' && failure.code !== '504';
-    return isOwnTimeout && this.queuedMs > nowMs - this.startedMs && this.target.isServerWell(nowMs);
-  }
-
-  /** Returns what has kept the call from getting a connection, as far as its sockets show. */
-  private findObstacle(failure: Failure, nowMs: number): Obstacle | undefined {
-    const { connection } = this;
-    if (typeof connection === 'object') return { step: connection.step };
-    if (failure.class !== 'connect' && failure.class !== 'timeout') return undefined;
-    const sockets = this.target.sockets();
-    const lacksConnection = connection === 'awaited' || this.rule.kind === 'connect' || !sockets?.hasOpen;
-    return lacksConnection ? sockets?.obstacleSince(this.startedMs, nowMs) : undefined;
   }
 
   private count(nowMs: number, durationMs: number, failure: Failure | undefined): void {
     const { target } = this;
-    if (this.operation !== undefined) target.operations?.add(this.operation, durationMs, failure !== undefined);
-    if (failure === undefined) this.noteSuccessOfWork();
-    else if (!isCallersFault(failure)) this.use?.noteFailed(this.operationName, this.isAwaitedWrite);
+    if (this.isNamed) target.operations?.add(this, durationMs, failure !== undefined);
+    if (failure !== undefined) noteUnfinished(this, failure);
+    else if (this.use !== undefined) this.noteSuccessOfWork(this.use);
     // While a server cuts bodies, a good head is not counted yet, or each cut call would also count as a success.
     if (this.isInBody && nowMs - target.cutBodyAtMs < TRAFFIC_WINDOW_MS) this.uncountedMs = durationMs;
     // A schema error does not count against the server, because the server did answer.
     else target.add(nowMs, durationMs, failure?.class === 'schema' ? undefined : failure);
   }
 
-  private get operationName(): string {
-    return this.operation?.name ?? this.method ?? '';
-  }
-
-  /** Work that makes other calls meanwhile may not wait for this one, as with a report to a statistics server. */
-  private get isAwaitedWrite(): boolean {
-    if (this.write === undefined && !CHANGING_METHODS.has(this.method)) return false;
-    return this.work?.uses.every((use) => use === this.use || !use.isActiveSince(this.startedMs)) === true;
-  }
-
   /** A write to another HTTP server may be the fallback for one that has failed. */
-  private noteSuccessOfWork(): void {
-    this.use?.noteSucceeded(this.operationName);
-    if (this.use === undefined || !CHANGING_METHODS.has(this.method)) return;
+  private noteSuccessOfWork(use: Use): void {
+    use.noteSucceeded(operationOf(this));
+    if (!hasChangingMethod(this)) return;
     for (const { target, unfinished } of this.work?.uses ?? [])
       if (unfinished !== undefined && target.scheme.startsWith('http')) unfinished.isWrite = false;
-  }
-
-  /** The name of the call's operation if that writes to a database, and otherwise undefined. */
-  private get write(): string | undefined {
-    const name = this.operation?.name;
-    return name !== undefined && operationNames.isWrite(name) ? name : undefined;
-  }
-
-  private countError(error: unknown): void {
-    const known = originOf(error)?.failure.class;
-    const met = {
-      source: 'call',
-      error,
-      via: this.target.url,
-      operation: this.operation?.name,
-      isWrite: this.write !== undefined,
-      // A schema error is no failure of the call, because the server did answer and its report shows none.
-      isCallFailure: known !== undefined && known !== 'schema',
-    } as const;
-    hookedErrors()?.addError(met, this.work?.isOver ? undefined : this.work, this.nowMs());
   }
 
   private leaveProxy(): void {
@@ -355,7 +278,7 @@ export class Call implements Outcome {
 
   /** Returns a failure to connect if the broker is away, because the error can then be no refusal by the receiver. */
   private withoutBroker(error: unknown): Failure | undefined {
-    return this.target.troubledBroker?.(this.startedMs) && failureOf(error, 'connect');
+    return this.target.troubledBroker?.(this.sinceMs) && failureOf(error, 'connect');
   }
 
   private failedAtPool(error: unknown): void {
@@ -368,12 +291,6 @@ export class Call implements Outcome {
     }
     // Any other error comes from opening a new connection, which has counted it already.
     this.end(undefined);
-    if (failure !== undefined) this.link(ofConnection ?? failure, error);
-  }
-
-  private link(failure: Failure, subject: unknown, target: CountedTarget = this.target): void {
-    const use = target === this.target ? this.use : this.work?.use(target);
-    noteOrigin(subject, { target, failure }, this.nowMs());
-    if (use !== undefined) [use.failure, use.hasRecovered] = [failure, false];
+    if (failure !== undefined) linkCall(this, ofConnection ?? failure, error, this.nowMs());
   }
 }

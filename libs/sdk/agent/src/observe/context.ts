@@ -4,11 +4,12 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { type Routed, type RouteOf } from '@muster/counting';
-import type { Undo } from '../hooks/guards.js';
+import type { Method, Undo } from '../hooks/guards.js';
 import type { Work } from './work.js';
 
 const NODE_MAJOR_MIN = 24;
 const WITH_ASYNC_HOOKS = /--no[-_]async[-_]context[-_]frame/;
+const NO_ARGUMENTS: unknown[] = [];
 
 let storage: AsyncLocalStorage<Work | undefined> | null = null;
 
@@ -37,14 +38,18 @@ export function enter(work: Work | undefined): Work | undefined {
   return before;
 }
 
-export function within<T>(work: Work | undefined, run: () => T): T {
+/** Calls a function in the context of that work. It takes the arguments apart, which saves each call a closure. */
+export function applyWithin(work: Work | undefined, run: Method, self: unknown, args: unknown[]): unknown {
   const before = enter(work);
   try {
-    return run();
+    return run.apply(self, args);
   } finally {
     enter(before);
   }
 }
+
+export const within = <T>(work: Work | undefined, run: () => T): T =>
+  applyWithin(work, run, undefined, NO_ARGUMENTS) as T;
 
 /** Builds the function that looks up the route of some work. That function reports no route while contexts are off. */
 export const routesBy =

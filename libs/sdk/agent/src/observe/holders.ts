@@ -3,7 +3,7 @@ import { type Holder, HOLDERS_MAX, type OpenTransaction, TRANSACTION_OPERATIONS_
 import { type Running, type RouteOf, type Routed } from '@muster/counting';
 import { privateSlot } from '../hooks/private-slot.js';
 
-interface Hold {
+export interface Hold {
   readonly work: Routed | undefined;
   readonly sinceMs: number;
 }
@@ -19,8 +19,8 @@ const TRANSACTIONS_MAX = 1000;
 const OLD_MS = 3000;
 const checkouts = privateSlot<Hold>();
 
-export function noteCheckout(connection: unknown, work: Routed | undefined, sinceMs: number): void {
-  if (typeof connection === 'object' && connection !== null) checkouts.set(connection, { work, sinceMs });
+export function noteCheckout(connection: unknown, hold: Hold): void {
+  if (typeof connection === 'object' && connection !== null) checkouts.set(connection, hold);
 }
 
 const isRead = (operation: string): boolean => /^SELECT \S+$/.test(operation);
@@ -39,13 +39,13 @@ export class Holders {
   }
 
   isInTransaction(connection: object): boolean {
-    return this.transactions.has(connection);
+    return this.transactions.size > 0 && this.transactions.has(connection);
   }
 
   /** Notes a statement in the connection's transaction. `operation` is given only if the statement uses a table. */
-  run(connection: object, running: Running | undefined, operation: string | undefined): void {
+  run(connection: object, running: Running, operation: string | undefined): void {
     const transaction = this.transactions.get(connection);
-    if (transaction === undefined || running === undefined) return;
+    if (transaction === undefined) return;
     const { operations } = transaction;
     transaction.latest = running;
     if (operation === undefined || operations.includes(operation)) return;

@@ -1,9 +1,10 @@
 /** Observes the wait for a pool of connections. A pool does not know its server, so its first connection is asked. */
-import type { Outcome } from '../hooks/guards.js';
+import type { Method, Outcome } from '../hooks/guards.js';
 import { CallTable } from './call-table.js';
 import type { Call, CallRule } from './call.js';
-import { currentWork, within } from './context.js';
-import { noteCheckout } from './holders.js';
+import { applyWithin, currentWork, within } from './context.js';
+import { type Hold, noteCheckout } from './holders.js';
+import { noteAction } from './self-time.js';
 
 interface Server {
   readonly scheme: string;
@@ -14,7 +15,6 @@ interface Server {
 export const drivers: ((connection: unknown) => Server | undefined)[] = [];
 /** Maps each pool to its server, or to null if the pool's driver is not observed. */
 const servers = new WeakMap<object, Server | null>();
-const nothing = (): void => undefined;
 
 /** If the call waits for the pool, lets its target ask `inUse` for the connections that the pool has given out. */
 export function withHolders<T>(
@@ -26,24 +26,64 @@ export function withHolders<T>(
   return call;
 }
 
+const findServer = (connection: unknown): Server | null =>
+  drivers.map((find) => find(connection)).find(Boolean) ?? null;
+
+/**
+ * Follows a checkout that is no call, because it waits for nothing or its server is not known yet. The record stays
+ * with the connection, to tell who holds it. The call is built only if the checkout fails.
+ */
+class Handover implements Outcome, Hold {
+  readonly work = currentWork();
+  sinceMs = performance.now();
+
+  constructor(
+    private readonly pool: object,
+    private readonly server: Server | undefined,
+    private readonly failureOf: CallRule['failureOf'],
+  ) {
+    if (server !== undefined) noteAction(this.work, this.sinceMs);
+  }
+
+  succeeded(connection: unknown): void {
+    if (this.server === undefined) {
+      servers.set(this.pool, findServer(connection));
+      this.sinceMs = performance.now();
+    }
+    noteCheckout(connection, this);
+  }
+
+  failed(error: unknown): void {
+    const { server, failureOf, work } = this;
+    if (server === undefined) return;
+    const rule = { kind: 'checkout', failureOf } as const;
+    within(work, () => CallTable.current?.begin(server.scheme, server.address, rule))?.failed(error);
+  }
+
+  drop(): void {
+    // Nothing was counted yet.
+  }
+
+  resume(callback: Method, self: unknown, args: unknown[]): unknown {
+    return applyWithin(this.work, callback, self, args);
+  }
+}
+
+/** Begins a checkout for which the pool has an idle connection ready. */
+export function beginHandover(pool: object, failureOf?: CallRule['failureOf']): Outcome | undefined {
+  const server = servers.get(pool);
+  return server === null || CallTable.current === null ? undefined : new Handover(pool, server, failureOf);
+}
+
+/** Begins a checkout that may have to wait: for a new connection, or with `isExhausted` for one that is in use. */
 export function beginCheckout<T extends object>(
   pool: T,
   isExhausted: boolean,
   failureOf?: CallRule['failureOf'],
   inUse?: (pool: T) => readonly unknown[],
 ): Outcome | undefined {
-  const [server, table] = [servers.get(pool), CallTable.current];
-  if (server === null || table === null) return undefined;
+  const server = servers.get(pool);
+  if (!server) return beginHandover(pool, failureOf);
   const rule: CallRule = { kind: isExhausted ? 'pool' : 'checkout', failureOf };
-  if (server !== undefined) return withHolders(table.begin(server.scheme, server.address, rule), pool, inUse);
-  const work = currentWork();
-  return {
-    succeeded(connection) {
-      servers.set(pool, drivers.map((findServer) => findServer(connection)).find(Boolean) ?? null);
-      noteCheckout(connection, work, performance.now());
-    },
-    failed: nothing,
-    drop: nothing,
-    resume: (callback) => within(work, callback),
-  };
+  return withHolders(CallTable.current?.begin(server.scheme, server.address, rule), pool, inUse);
 }
