@@ -76,7 +76,7 @@ export class LargeCluster {
       ...(prefix && { MUSTER_KAFKA_PREFIX: prefix }),
     };
     const busUrl = kafkaUrl && `kafka://${kafkaUrl}`;
-    const group = await CoordinatorGroup.start({ count, isApart: false, env, build, busUrl });
+    const group = await CoordinatorGroup.start({ count, isApart: false, env, build, busUrl, startMsMax: WAIT_MS_MAX });
     return new LargeCluster(group, `http://127.0.0.1:${await freePort()}`, members, options, prefix);
   }
 

@@ -26,6 +26,8 @@ export interface CoordinatorGroupOptions {
   readonly build?: string;
   /** An existing bus. Default: a new embedded one. */
   readonly busUrl?: string;
+  /** How long `start` waits for a leader. Default: a minute. */
+  readonly startMsMax?: number;
 }
 
 /** One coordinator, across restarts of its process. */
@@ -144,7 +146,7 @@ export class CoordinatorGroup {
     try {
       await group.move();
       await group.startAll();
-      await group.leader(START_MS_MAX);
+      await group.leader(options.startMsMax ?? START_MS_MAX);
       return group;
     } catch (error) {
       const said = group.seats.map(({ nodeId, output }) => `${nodeId} said: ${output || 'nothing'}`).join('; ');
