@@ -68,6 +68,19 @@ export function addShopBenchmarks(
     .action(async (options: IncidentOptions & { json?: boolean }) =>
       print(await (await import('./incidents.js')).incidents(options), options.json),
     );
+  addAgentCost(program, count, print);
+  program
+    .command('baselines')
+    .description('time and memory for the baselines of 50 and 500 services, with none, some and all of them slow')
+    .option('--json', 'machine-readable')
+    .action(async ({ json }: { json?: boolean }) => print(await (await import('../slowdowns/fleet.js')).fleet(), json));
+}
+
+function addAgentCost(
+  program: Command,
+  count: (text: string) => number,
+  print: (report: BenchReport, json?: boolean) => void,
+): void {
   program
     .command('agent-cost')
     .description(
@@ -80,9 +93,4 @@ export function addShopBenchmarks(
     .action(async (options: AgentCostOptions & { json?: boolean }) =>
       print(await (await import('../wide/agent-cost.js')).agentCost(options), options.json),
     );
-  program
-    .command('baselines')
-    .description('time and memory for the baselines of 50 and 500 services, with none, some and all of them slow')
-    .option('--json', 'machine-readable')
-    .action(async ({ json }: { json?: boolean }) => print(await (await import('../slowdowns/fleet.js')).fleet(), json));
 }
