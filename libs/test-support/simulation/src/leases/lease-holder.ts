@@ -55,7 +55,7 @@ export class LeaseHolder {
 
   /** Whether the coordinators can have a proof of its end. */
   get isEndKnown(): boolean {
-    return this.hasReportedExit || this.sockets.own?.binding.wasReached === true;
+    return this.hasReportedExit || this.sockets.own !== null;
   }
 
   impair(impairment: 'check' | 'drain' | null): void {

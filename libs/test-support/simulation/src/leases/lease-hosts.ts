@@ -10,7 +10,6 @@ type End = Awaited<ReturnType<Sockets['follow']>>;
 export class Binding {
   readonly connections = new Set<(end: End) => void>();
   isDismissed = false;
-  wasReached = false;
 
   endConnections(end: End): void {
     for (const close of this.connections) close(end);
@@ -67,7 +66,6 @@ export class ProcessSockets implements Sockets {
     const binding = this.namespace.names.get(name);
     if (binding === undefined) return Promise.resolve('unreached');
     if (binding.isDismissed) return Promise.resolve('dismissed');
-    binding.wasReached = true;
     this.followedCount += 1;
     return new Promise((resolve) => {
       const close = (end: End): void => {
