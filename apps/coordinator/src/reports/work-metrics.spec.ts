@@ -22,7 +22,7 @@ function coordinator() {
       (await lines(name)).filter((line) => line.includes(part)).map((line) => Number(line.split(' ').at(-1))),
     take: (name: string, { service = 'web', nowMs = 0, totals = TWO } = {}) =>
       counters.take(
-        { name, isTarget: name.includes('://'), totals, failed: 1, redirected: 0, refused: 0, untimed: 1 },
+        { name, isTarget: name.includes('://'), totals, failed: 1, unknown: 0, redirected: 0, refused: 0, untimed: 1 },
         service,
         nowMs,
       ),

@@ -50,6 +50,14 @@ export function observeWork(registry: Registry, { routes, calls, waits }: WorkCo
   register(registry, routes, [
     counter('cluster_work_total', 'Requests, messages and jobs that have ended.', ({ count }) => count),
     counter('cluster_work_failures_total', 'Requests, messages and jobs that have failed.', ({ failed }) => failed),
+    {
+      name: 'cluster_work_unknown_total',
+      type: 'counter',
+      help: 'Requests, messages and jobs whose outcome was not seen. Only routes with such work have a series.',
+      read: ({ counters: { unknown } }, emit) => {
+        if (unknown > 0) emit(unknown);
+      },
+    },
     histogram('cluster_work_duration_seconds', 'Duration of work, without streams, long polls and most failures.'),
     {
       name: 'cluster_work_spent_seconds_total',

@@ -15,7 +15,8 @@ export type PlotKind =
   | 'parts'
   | 'mean'
   | 'waiting'
-  | 'statuses';
+  | 'statuses'
+  | 'unknown';
 
 export interface Plot {
   readonly kind: PlotKind;

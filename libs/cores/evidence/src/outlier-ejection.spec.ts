@@ -12,10 +12,12 @@ class Pod {
   status: MemberRecord['status'] = 'HEALTHY';
   rate = 10;
   share = 0;
+  /** If false, the work that does not fail has an unknown outcome. */
+  seesSuccesses = true;
   isProbed = true;
   ejectedUntilMs = 0;
   outlierUntilMs = 0;
-  totals = { count: 0, failed: 0, isEjected: false as boolean | undefined };
+  totals = { count: 0, failed: 0, unknown: 0, isEjected: false as boolean | undefined };
   readonly history = new ResultHistory(this.totals, 0);
 
   constructor(readonly nodeId: string) {}
@@ -66,6 +68,7 @@ class Service {
     pod.totals = {
       count: pod.totals.count + count,
       failed: pod.totals.failed + failed,
+      unknown: pod.totals.unknown + (pod.seesSuccesses ? 0 : count - failed),
       isEjected: pod.isProbed ? isEjected : undefined,
     };
     pod.history.take(pod.totals, () => ({ count: 0, failed: 0 }), this.nowMs);
@@ -155,4 +158,24 @@ test('a pod whose agent answers no probe gets no message', () => {
   const service = new Service();
   Object.assign(service.pods[0], { share: 1, isProbed: false });
   expect(service.run(30).pods[0].outlierUntilMs).toBe(0);
+});
+
+test('peers whose outcomes are unknown do not make a failing pod an outlier', () => {
+  const service = new Service();
+  for (const pod of service.pods) pod.seesSuccesses = false;
+  service.pods[0].share = 1;
+  expect(service.run(60).ejectedMax).toBe(0);
+});
+
+test('unknown outcomes end no episode of failures, whereas successes do', () => {
+  const service = new Service(1);
+  const [pod] = service.pods;
+  pod.share = 1;
+  service.run(10);
+  Object.assign(pod, { share: 0, seesSuccesses: false });
+  service.run(15);
+  expect(pod.failing).toBeDefined();
+  pod.seesSuccesses = true;
+  service.run(15);
+  expect(pod.failing).toBeUndefined();
 });

@@ -4,7 +4,7 @@
  */
 import type { MemberRecord, OutlierMessage, Results } from '@muster/contracts';
 import { isInRotation } from '@muster/membership';
-import { standsOut, type Tally } from './result-history.js';
+import { knownOf, standsOut, type Tally } from './result-history.js';
 
 type Member = Pick<MemberRecord, 'nodeId' | 'incarnation' | 'service' | 'status' | 'marks' | 'failing'>;
 
@@ -76,7 +76,7 @@ function ofService(all: readonly Tracked[], nowMs: number): Ejection[] {
   const failing = all.filter((one) => !['DOWN', 'LEFT'].includes(one.member.status) && isFailing(one));
   // If most members fail, the cause is shared. This also readmits outliers when their peers die.
   const isShared = failing.length > healthy.length;
-  const peers = healthy.reduce((sum, { latest }) => added(sum, latest), NOTHING);
+  const peers = healthy.reduce((sum, { latest }) => added(sum, knownOf(latest)), NOTHING);
   return all.flatMap((one) => {
     const { member, totals } = one;
     if (!isShared && member.failing?.cause === 'errors' && totals?.isEjected !== undefined)
@@ -123,4 +123,5 @@ const messageOf = (isEjected: boolean, forMs: number): OutlierMessage => ({
 const added = (one: Tally, other: Tally, sign = 1): Tally => ({
   count: Math.max(0, one.count + sign * other.count),
   failed: Math.max(0, one.failed + sign * other.failed),
+  unknown: Math.max(0, (one.unknown ?? 0) + sign * (other.unknown ?? 0)),
 });

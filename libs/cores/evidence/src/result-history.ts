@@ -18,6 +18,8 @@ import {
 export interface Tally {
   readonly count: number;
   readonly failed: number;
+  /** The part of `count` whose outcome was not seen. */
+  readonly unknown?: number | undefined;
 }
 
 export interface Figures extends Tally {
@@ -30,6 +32,12 @@ interface Sample extends Tally {
 }
 
 export const shareOf = ({ count, failed }: Tally): number => (count === 0 ? 0 : Math.min(1, failed / count));
+
+/** Leaves out the unknown outcomes. Use it wherever results vouch for a member, because those outcomes prove nothing. */
+export const knownOf = ({ count, failed, unknown = 0 }: Tally): Tally => ({
+  count: Math.max(failed, count - unknown),
+  failed,
+});
 
 export class ResultHistory {
   /** Totals, oldest first; the first one is the base of the longest window. */
@@ -47,20 +55,21 @@ export class ResultHistory {
   private inheritedAtMs: number | undefined;
 
   /** `base`: the totals from which on results count. */
-  constructor({ count, failed }: Tally, nowMs: number) {
+  constructor({ count, failed, unknown }: Tally, nowMs: number) {
     if (failed > 0) this.inheritedAtMs = nowMs;
-    this.latest = { count, failed, atMs: nowMs };
+    this.latest = { count, failed, unknown, atMs: nowMs };
     this.samples = [this.latest];
   }
 
   /** `peers` is called only if the decision depends on the other members of the service. */
-  take({ count, failed, status, isEjected }: Results, peers: () => Tally, nowMs: number): void {
+  take({ count, failed, unknown = 0, status, isEjected }: Results, peers: () => Tally, nowMs: number): void {
     if (failed > this.latest.failed) this.failedAtMs = nowMs;
     if (isEjected === true) this.ejectedAtMs = nowMs;
     // Totals never fall, unless the sender is faulty.
     this.latest = {
       count: Math.max(count, this.latest.count),
       failed: Math.max(failed, this.latest.failed),
+      unknown: Math.max(unknown, this.latest.unknown ?? 0),
       atMs: nowMs,
     };
     const { samples } = this;
@@ -105,9 +114,14 @@ export class ResultHistory {
 
   /** What was finished in about this time before the latest heartbeat. */
   within(windowMs: number): Figures {
-    const { count, failed, atMs } = this.latest;
+    const { count, failed, unknown = 0, atMs } = this.latest;
     const base = this.baseOf(windowMs);
-    return { count: count - base.count, failed: failed - base.failed, windowMs: atMs - base.atMs };
+    return {
+      count: count - base.count,
+      failed: failed - base.failed,
+      unknown: unknown - (base.unknown ?? 0),
+      windowMs: atMs - base.atMs,
+    };
   }
 
   private sinceTurn(windowMs: number): Figures {
@@ -126,7 +140,7 @@ export class ResultHistory {
 
   private isRecovered(): boolean {
     return RESULT_WINDOWS_MS.some((windowMs) => {
-      const tally = this.sinceTurn(windowMs);
+      const tally = knownOf(this.sinceTurn(windowMs));
       return tally.count >= RECOVERED.countMin && shareOf(tally) < RECOVERED.shareBelow;
     });
   }

@@ -6,7 +6,7 @@ import { faultIn, faultOf, type Peers } from './fault.js';
 import type { WritableFacts } from './node-facts.js';
 import type { NodeTable } from './node-table.js';
 import { REPORTS_SHOWN_MAX, RESULTS_KEPT_MS, SERVICE_SUMS_MS } from './policy.js';
-import { ResultHistory } from './result-history.js';
+import { knownOf, ResultHistory } from './result-history.js';
 import type { AgreedView } from './rules.js';
 
 const NOBODY: Peers = { members: 0, count: 0, failed: 0 };
@@ -79,7 +79,7 @@ export class Serving {
         checks,
         unreached: unreaching > 0 && unreaching >= Math.min(gateways, REPORTS_SHOWN_MAX) ? node.unserved : null,
         episode,
-        own: node.results?.within(RESULTS_KEPT_MS) ?? null,
+        own: node.results && knownOf(node.results.within(RESULTS_KEPT_MS)),
         peers: () => this.peersOf(node, nowMs),
         reports: reports ?? [],
         gateways,
@@ -107,7 +107,7 @@ export class Serving {
     const byNode = new Map<string, Peers>();
     for (const { nodeId, profile, results } of this.nodes.all()) {
       if (results === null || !this.isTrusted(nodeId)) continue;
-      const part = { members: 1, ...results.within(RESULTS_KEPT_MS) };
+      const part = { members: 1, ...knownOf(results.within(RESULTS_KEPT_MS)) };
       byNode.set(nodeId, part);
       byService.set(profile.service, plus(byService.get(profile.service) ?? NOBODY, part, 1));
     }

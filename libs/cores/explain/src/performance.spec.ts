@@ -1,5 +1,5 @@
 import type { OperationRow, PerformanceRow } from '@muster/contracts';
-import { formatOperationErrors } from './performance.js';
+import { formatFailedShare, formatOperationErrors, formatStatuses } from './performance.js';
 
 const DATABASE = 'PostgreSQL at db:5432';
 
@@ -40,4 +40,14 @@ test.each([
   ['the coordinator reports no operations', 0, undefined],
 ])('calls have no note if %s', (_, failed, operations) => {
   expect(formatOperationErrors(callsOf(failed), operations)).toBe('');
+});
+
+test.each([
+  [0, 100, 'unknown', '100% with an unknown outcome'],
+  [0, 40, 'none seen', '40% with an unknown outcome'],
+  [10, 40, '≥10%', '40% with an unknown outcome'],
+  [0, 0, '0%', ''],
+])('of 100, %i failed and %i unknown read "%s" and "%s"', (failed, unknown, share, note) => {
+  const figures = { count: 100, failed, unknown, meanMs: null, p50Ms: null, p95Ms: null };
+  expect([formatFailedShare(figures), formatStatuses(figures)]).toEqual([share, note]);
 });

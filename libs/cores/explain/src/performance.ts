@@ -34,9 +34,16 @@ export function formatWorkRate(perSecond: number): string {
   return perSecond >= 1 / 60 ? `${formatMean(60 * perSecond)}/min` : `${rounded(3600 * perSecond)}/h`;
 }
 
-/** A single failure is never rounded away. */
-export const formatFailedShare = ({ count, failed }: Pick<WorkFigures, 'count' | 'failed'>): string =>
-  failed === 0 ? '0%' : failed < count / 1000 ? '<0.1%' : `${rounded((100 * failed) / count)}%`;
+/** A single failure is never rounded away. Beside unknown outcomes, the share is only a lower bound, and never 0%. */
+export function formatFailedShare({
+  count,
+  failed,
+  unknown,
+}: Pick<WorkFigures, 'count' | 'failed' | 'unknown'>): string {
+  if (failed === 0) return unknown ? (unknown < count ? 'none seen' : 'unknown') : '0%';
+  if (failed < count / 1000) return unknown ? 'some' : '<0.1%';
+  return `${unknown ? '≥' : ''}${rounded((100 * failed) / count)}%`;
+}
 
 /**
  * A call counts as failed only if the server is at fault, and an operation counts every error, such as a missing column.
@@ -69,8 +76,8 @@ export const listUnsentOperations = (
   });
 
 /** `96% refused (4xx)`. Empty if all was answered with a success or has failed. */
-export const formatStatuses = ({ count, refused, redirected }: WorkFigures): string =>
-  Object.entries({ 'refused (4xx)': refused, 'redirected (3xx)': redirected })
+export const formatStatuses = ({ count, unknown, refused, redirected }: WorkFigures): string =>
+  Object.entries({ 'with an unknown outcome': unknown, 'refused (4xx)': refused, 'redirected (3xx)': redirected })
     .flatMap(([name, part]) => (part ? `${formatFailedShare({ count, failed: part })} ${name}` : []))
     .join(', ');
 

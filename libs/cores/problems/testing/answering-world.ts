@@ -16,20 +16,27 @@ export type Rates = Record<number, number> & {
 /** The name for requests that reach no route. */
 export const NO_ROUTE = '';
 
+/** Stands for the status of work whose outcome is not seen. */
+export const UNSEEN = 0;
+
 class Counter {
-  readonly totals = { count: 0, failed: 0, redirected: 0, refused: 0 };
+  readonly totals = { count: 0, failed: 0, unknown: 0, redirected: 0, refused: 0 };
   private status: number | undefined;
   private recent: { second: number; hasFailed: boolean }[] = [];
   private streak = { count: 0, from: 0 };
+  private isInterrupted = false;
   private failedAt = 0;
   private taken = { failed: 0, refused: 0 };
 
   add(status: number, second: number): void {
     const hasFailed = status >= 500;
     this.totals.count += 1;
+    if (status === UNSEEN) this.totals.unknown += 1;
     if (status >= 300) this.totals[hasFailed ? 'failed' : status >= 400 ? 'refused' : 'redirected'] += 1;
     if (status >= 300 && !hasFailed) this.status = status;
     this.recent.push({ second, hasFailed });
+    if (status === UNSEEN) return void (this.isInterrupted = true);
+    if (this.isInterrupted) [this.streak.count, this.isInterrupted] = [0, false];
     if (this.streak.count === 0) this.streak.from = second;
     this.streak.count = hasFailed ? this.streak.count + 1 : 0;
     if (hasFailed) this.failedAt = second;
@@ -118,7 +125,7 @@ export class AnsweringWorld extends World {
   }
 
   private resultsOf(service: string, seconds: number): Results {
-    const totals = { count: 0, failed: 0, redirected: 0, refused: 0, unmatched: 0 };
+    const totals = { count: 0, failed: 0, unknown: 0, redirected: 0, refused: 0, unmatched: 0 };
     const lists: Required<Pick<Results, 'routes' | 'calls' | 'durations' | 'hurt'>> = {
       routes: [],
       calls: [],
@@ -136,7 +143,7 @@ export class AnsweringWorld extends World {
       const ms = 1 + ((failedMs - 1) * (failures?.failed ?? 0)) / Math.max(1, n);
       if (name.includes('://')) lists.calls.push({ to: name, n, ms, failures });
       else {
-        for (const field of ['count', 'failed', 'redirected', 'refused'] as const)
+        for (const field of ['count', 'failed', 'unknown', 'redirected', 'refused'] as const)
           totals[field] += counter.totals[field];
         if (failures) lists.routes.push({ route: name, n, failures });
       }

@@ -4,7 +4,7 @@
  */
 import type { EvidenceKind } from '@muster/contracts';
 import { nameUncounted } from '@muster/counting';
-import { formatNames, plain } from '@muster/explain';
+import { formatNames, formatShare, plain } from '@muster/explain';
 import { takersOf } from '@muster/membership';
 import {
   buildDependencyKey,
@@ -69,8 +69,20 @@ function describeDeclaredGaps(members: readonly Member[], reports: ReportsView):
   });
 }
 
-/** Says which work is missing from all figures of a service. Returns undefined if its members know of none. */
+/** Says which work of a service may fail unnoticed. Returns undefined if its members know of none. */
 export function describeUncountedWork(members: readonly Member[], reports: ReportsView): string | undefined {
+  const sentences = [describeMissingWork(members, reports), describeUnknownOutcomes(members, reports)];
+  return sentences.filter(Boolean).join(' ') || undefined;
+}
+
+function describeUnknownOutcomes(members: readonly Member[], reports: ReportsView): string | undefined {
+  const recent = reports.baselines.get(members[0]?.service ?? '')?.ledger.unknown.recent;
+  if (recent === undefined) return undefined;
+  const routes = formatNames(recent.routes.map((route) => plain(route)));
+  return `The outcome of ${formatShare(recent.share)} of its recent work is unknown (${routes}). Muster sees that work end, but not how, so it may fail unnoticed.`;
+}
+
+function describeMissingWork(members: readonly Member[], reports: ReportsView): string | undefined {
   const uncounted = takersOf(members).flatMap((member) => reports.findReport(member)?.observation.uncounted ?? []);
   const phrases = [...new Set(uncounted.map((work) => plain(nameUncounted(work))))].slice(0, UNCOUNTED_SHOWN_MAX);
   const caught = reports.baselines.get(members[0]?.service ?? '')?.errors.listCaught(reports.nowMs) ?? [];

@@ -60,16 +60,24 @@ export function performancePlotsOf(answer: Performance): Plot[] {
     },
     {
       kind: 'failed',
-      title: 'Failures',
-      emptyText: 'none finished',
+      title: lines.unknownShare ? 'Failures seen' : 'Failures',
+      emptyText: lines.unknownShare ? 'no outcome seen' : 'none finished',
       values: lines.failedShare,
       format: formatPercent,
       topMin: 0.05,
       // The totals of calls may not have the latest failures yet.
       ...(!isOfCalls(answer) &&
+        lines.unknownShare === undefined &&
         isShareDrawn && {
           level: { value: total.failed / total.count, text: `on average ${formatFailedShare(total)}` },
         }),
+    },
+    {
+      kind: 'unknown',
+      title: 'Unknown outcomes',
+      values: lines.unknownShare ?? [],
+      format: formatPercent,
+      topMin: 0.05,
     },
     ...statusPlotsOf(answer),
     {

@@ -33,6 +33,7 @@ export interface Counters {
   /** Counts all requests, messages, jobs or calls, including untimed ones, such as streams and long polls. */
   count: number;
   failed: number;
+  unknown: number;
   ms: number;
   /** This list holds one count for each bound in `BOUNDS_MS`. The counts are not cumulative. */
   readonly buckets: number[];
@@ -43,7 +44,7 @@ export interface Counters {
   partsMs?: Record<'calls' | 'pool' | 'event-loop' | 'other', number>;
 }
 
-const createCounters = (): Counters => ({ count: 0, failed: 0, ms: 0, buckets: BOUNDS_MS.map(() => 0) });
+const createCounters = (): Counters => ({ count: 0, failed: 0, unknown: 0, ms: 0, buckets: BOUNDS_MS.map(() => 0) });
 
 export class WorkCounters {
   readonly routes = new LabelTable(ROWS_MAX.routes, { route: OTHER_ROUTES }, createCounters);
@@ -101,10 +102,11 @@ export class WorkCounters {
   }
 }
 
-function addIncrement(counters: Counters, { totals, failed, untimed }: Increment): void {
+function addIncrement(counters: Counters, { totals, failed, unknown, untimed }: Increment): void {
   const count = totals.n + untimed;
   counters.count += count;
   counters.failed += Math.min(failed, count);
+  counters.unknown += Math.min(unknown, count);
   counters.ms += totals.ms;
   EXPORTED_BUCKETS.forEach((exported, bucket) => {
     counters.buckets[exported] = (counters.buckets[exported] ?? 0) + (totals.counts[bucket] ?? 0);

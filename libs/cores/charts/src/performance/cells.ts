@@ -10,6 +10,7 @@ export interface Sums {
   /** Counts all requests, messages, jobs or calls, including untimed ones, such as streams and long polls. */
   count: number;
   failed: number;
+  unknown: number;
   redirected: number;
   refused: number;
   readonly totals: Totals;
@@ -53,7 +54,7 @@ type PackedCell = [
   sums: [from: number, until: number, untimed: number, failed: number, ms: number, busyMs: number, bucket: number],
   counts: number[],
   uses: [to: string, n: number, poolMs: number, waitMs: number][] | null,
-  statuses?: [redirected: number, refused: number],
+  statuses?: [redirected: number, refused: number, unknown?: number],
   sample?: PackedSample,
 ];
 
@@ -65,7 +66,14 @@ const EMPTY_BUCKETS = Array.from({ length: BUCKETS.count }, () => 0);
 
 export const NO_SAMPLE: Sample = { times: 0, count: 0, failed: 0, ms: 0, waiting: 0, waitingMs: 0 };
 
-export const createSums = (): Sums => ({ count: 0, failed: 0, redirected: 0, refused: 0, totals: noTotals() });
+export const createSums = (): Sums => ({
+  count: 0,
+  failed: 0,
+  unknown: 0,
+  redirected: 0,
+  refused: 0,
+  totals: noTotals(),
+});
 
 /** Merges two samples that were taken at different times. */
 export const mergeSamples = (first: Sample, second = NO_SAMPLE): Sample => ({
@@ -87,6 +95,7 @@ export const addSamples = (first: Sample, second: Sample): Sample => ({
 export function addSums<T extends Sums>(sum: T, added: Sums, weight = 1): T {
   sum.count += weight * added.count;
   sum.failed += weight * added.failed;
+  sum.unknown += weight * added.unknown;
   sum.redirected += weight * added.redirected;
   sum.refused += weight * added.refused;
   addTotals(sum.totals, added.totals, weight);
@@ -120,7 +129,7 @@ export function* decodeCells(text: string, slotUnixMs: number): Generator<Cell> 
 }
 
 function packCell(cell: Cell, slotUnixMs: number): PackedCell {
-  const { name, version, count, failed, redirected, refused, sample } = cell;
+  const { name, version, count, failed, unknown, redirected, refused, sample } = cell;
   const { n, ms, busyMs, counts, uses } = cell.totals;
   const from = Math.round((cell.fromUnixMs - slotUnixMs) / 1000);
   const until = Math.round((cell.untilUnixMs - slotUnixMs) / 1000);
@@ -133,7 +142,8 @@ function packCell(cell: Cell, slotUnixMs: number): PackedCell {
     counts.slice(firstBucket, counts.findLastIndex(Boolean) + 1),
     activeUses?.map((use) => [use.to, use.n, Math.round(computePoolWaitMs(use)), Math.round(use.waitMs)]) ?? null,
   ];
-  if (sample || redirected + refused > 0) packed[5] = [redirected, refused];
+  if (unknown > 0) packed[5] = [redirected, refused, unknown];
+  else if (sample || redirected + refused > 0) packed[5] = [redirected, refused];
   if (sample) packed[6] = packSample(sample);
   return packed;
 }
@@ -160,6 +170,7 @@ function unpackCell([name, version, sums, counts, uses, statuses, sample]: Packe
     untilUnixMs: slotUnixMs + 1000 * Math.max(from + 1, until),
     count: totals.n + untimed,
     failed,
+    unknown: statuses?.[2] ?? 0,
     redirected: statuses?.[0] ?? 0,
     refused: statuses?.[1] ?? 0,
     totals,

@@ -202,21 +202,24 @@ function sumTimeParts(parts: readonly TimePart[], kind: TimePart['kind']): numbe
  * While an outcome continues, such a step gets no share, because a zero would look like a recovery. The first sign of an
  * outcome is shown at once.
  */
-function buildShareLine(summaries: readonly Summary[], outcome: 'failed' | 'redirected' | 'refused'): Line {
+function buildShareLine(summaries: readonly Summary[], outcome: 'failed' | 'unknown' | 'redirected' | 'refused'): Line {
   let isContinuing = false;
   return summaries.map(({ point: { sums }, mayLackRoutes }) => {
     if (mayLackRoutes && isContinuing) return null;
+    // A step whose outcomes are all unknown has no share of failures, because a zero would claim that it went well.
+    if (outcome === 'failed' && sums.unknown > 0 && sums.unknown >= sums.count) return null;
     isContinuing = sums[outcome] > 0;
     return divide(sums[outcome], sums.count);
   });
 }
 
-/** Builds the lines for redirects, refusals and waiting work. A line that has no value above zero is left out. */
+/** Builds the lines for unknown outcomes, redirects, refusals and waiting work. A line that has no value above zero is left out. */
 function buildOptionalLines(summaries: readonly Summary[]): Record<string, Line> {
   // A step that has just begun shows no value rather than zero, because that step may not have been sampled yet.
   const buildWaitingLine = (field: 'waiting' | 'waitingMs'): Line =>
     summaries.map(({ point, sample }) => sample[field] || (point.uptimeMs > STEP_MS / 2 ? 0 : null));
   const lines = {
+    unknownShare: buildShareLine(summaries, 'unknown'),
     redirectedShare: buildShareLine(summaries, 'redirected'),
     refusedShare: buildShareLine(summaries, 'refused'),
     waiting: buildWaitingLine('waiting'),

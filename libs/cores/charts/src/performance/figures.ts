@@ -30,9 +30,10 @@ const computePercentiles = (totals: Totals): Record<'p50Ms' | 'p95Ms', number> =
   p95Ms: roundFigure(exceededMs(totals, 0.05)),
 });
 
-export const computeFigures = ({ count, failed, redirected, refused, totals }: Sums): WorkFigures => ({
+export const computeFigures = ({ count, failed, unknown, redirected, refused, totals }: Sums): WorkFigures => ({
   count,
   failed,
+  ...(unknown > 0 && { unknown }),
   ...(redirected > 0 && { redirected }),
   ...(refused > 0 && { refused }),
   ...(totals.n > 0

@@ -62,7 +62,7 @@ export class PerformanceHistory {
   constructor(readonly series: TimeSeries) {}
 
   take(increment: Increment, { service, tags }: Pick<Beat, 'service' | 'tags'>, nowUnixMs: number): void {
-    const { name, isTarget, totals, failed, redirected, refused, untimed } = increment;
+    const { name, isTarget, totals, failed, unknown, redirected, refused, untimed } = increment;
     const count = totals.n + untimed;
     const cell = {
       name,
@@ -71,6 +71,7 @@ export class PerformanceHistory {
       untilUnixMs: nowUnixMs,
       count,
       failed: Math.min(count, failed),
+      unknown: Math.min(count, unknown),
       redirected: Math.min(count, redirected),
       refused: Math.min(count, refused),
       totals,

@@ -2,7 +2,7 @@
  * This file compares each route before and after a rollout, to show on the performance page whether a route has got
  * worse. The comparison never sends a message, so it may point out smaller changes than those that open a problem.
  */
-import type { RolloutComparison, RolloutMark } from '@muster/contracts';
+import type { RolloutComparison, RolloutMark, WorkFigures } from '@muster/contracts';
 import { addMargins } from '@muster/reports';
 import { addSums, createSums, type Sums } from './cells.js';
 import { computeFigures } from './figures.js';
@@ -14,6 +14,8 @@ type RouteComparison = RolloutComparison['worse'][number];
 
 const LISTED_MAX = 10;
 
+const countKnown = ({ count, unknown = 0 }: WorkFigures): number => count - unknown;
+
 export function* compareVersions(
   series: TimeSeries,
   key: string,
@@ -23,7 +25,9 @@ export function* compareVersions(
   const routes = Array.from(sumsByRoute, ([name, sums]) => compareRoute(name, sums));
   return {
     ...mark,
-    comparedCount: routes.filter(({ before, after }) => Math.min(before.count, after.count) >= NOTABLE.count).length,
+    comparedCount: routes.filter(
+      ({ before, after }) => Math.min(countKnown(before), countKnown(after)) >= NOTABLE.count,
+    ).length,
     worse: routes
       .filter(({ isSlower, failsMore }) => isSlower || failsMore)
       .sort(compareFailingFirst)
@@ -57,7 +61,7 @@ function compareRoute(name: string, sums: SumsByVersion): RouteComparison {
   const hasEnoughDurations = Math.min(sums.before.totals.n, sums.after.totals.n) >= NOTABLE.count;
   const isSlower = hasEnoughDurations && (after.p50Ms ?? 0) >= addMargins(before.p50Ms ?? 0, NOTABLE);
   // One failure is added to those of the old version, because the old version may have had few failures by luck.
-  const grownShare = (NOTABLE.failedTimes * (before.failed + 1)) / Math.max(NOTABLE.count, before.count);
+  const grownShare = (NOTABLE.failedTimes * (before.failed + 1)) / Math.max(NOTABLE.count, countKnown(before));
   const shareMin = Math.max(NOTABLE.failedShare, grownShare);
   const failsMore = after.failed >= Math.max(NOTABLE.failed, shareMin * after.count);
   return { name, before, after, isSlower, failsMore };

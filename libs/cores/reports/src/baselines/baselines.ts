@@ -77,6 +77,7 @@ export interface Increment {
   readonly isTarget: boolean;
   readonly totals: Totals;
   readonly failed: number;
+  readonly unknown: number;
   readonly redirected: number;
   readonly refused: number;
   readonly untimed: number;
@@ -251,7 +252,7 @@ export class Baselines {
     }
     // An unchanged histogram is ignored, because a blocked process repeats its last report.
     if (last !== undefined && isUnchanged(histogram, last)) return undefined;
-    const { from, n, ms, busyMs, failed, retried, redirected, refused, untimed, uses } = histogram;
+    const { from, n, ms, busyMs, failed, unknown, retried, redirected, refused, untimed, uses } = histogram;
     const endedCount = countEnded(histogram);
     const current = {
       from,
@@ -259,6 +260,7 @@ export class Baselines {
       ms,
       busyMs,
       failed,
+      unknown,
       retried,
       redirected,
       refused,
@@ -453,6 +455,7 @@ function buildIncrement(
     isTarget: series.isTarget,
     totals: subtractHistograms(histogram, last, spanMs),
     failed: computeIncrease(histogram.failed, last?.failed),
+    unknown: computeIncrease(histogram.unknown, last?.unknown),
     redirected: computeIncrease(histogram.redirected, last?.redirected),
     refused: computeIncrease(histogram.refused, last?.refused),
     untimed: computeIncrease(histogram.untimed, last?.untimed),
@@ -462,7 +465,7 @@ function buildIncrement(
 function applyIncrement(
   source: Process,
   series: Series,
-  { totals, failed, redirected, refused, untimed }: Increment,
+  { totals, failed, unknown, redirected, refused, untimed }: Increment,
   histogram: Histogram,
   nowMs: number,
 ): void {
@@ -471,7 +474,7 @@ function applyIncrement(
   if (totals.n > 0) baselines.take(series, { source, atMs: nowMs, totals, isPending: mayBeLearned });
   series.usedAtMs = nowMs;
   const { ledger, isExternal } = baselines;
-  const ended: Ended = { count: totals.n + untimed, failed, redirected, refused };
+  const ended: Ended = { count: totals.n + untimed, failed, unknown, redirected, refused };
   ledger.takeHistogram(series, ended, histogram);
   const isExternalHost = isExternal !== undefined && (series.name === OTHER_TARGETS || isExternal(series.name));
   if (isExternalHost) ledger.takeExternal(series.name, ended);
@@ -486,6 +489,7 @@ function takeOutcomes(source: Process, { results, state, mainLagMs, intervalMs }
   const ended: Ended = {
     count: computeIncrease(results.count, last.count),
     failed: computeIncrease(results.failed, last.failed),
+    unknown: computeIncrease(results.unknown, last.unknown),
     redirected: computeIncrease(results.redirected, last.redirected),
     refused: computeIncrease(results.refused, last.refused),
   };

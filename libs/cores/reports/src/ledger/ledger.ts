@@ -25,8 +25,8 @@ export interface StoredLedger {
   readonly clients?: Readonly<Record<'failed' | 'refused', UsualClients>> | undefined;
 }
 
-/** Counts work or calls that have ended. `count` is the total, which includes the failed, redirected and refused ones. */
-export type Ended = Readonly<Record<'count' | 'failed' | 'redirected' | 'refused', number>>;
+/** Counts work or calls that have ended. `count` is the total, which includes all the other fields. */
+export type Ended = Readonly<Record<'count' | 'failed' | 'unknown' | 'redirected' | 'refused', number>>;
 
 /** Each report keeps this share of an earlier, higher number of served clients, which a new process has yet to meet. */
 const SERVED_KEPT = 0.99;
@@ -42,8 +42,11 @@ export class Ledger implements FailureRules {
   refusal: number | undefined;
   /** The failures of a handler may be the retries of one record, so only those of requests meet the earlier rows. */
   private readonly isOfRequests: boolean;
-  /** These counts are whole numbers in an object of their own shape, which V8 stores in less memory. */
-  private readonly step = { succeeded: 0, failed: 0, redirected: 0, refused: 0 };
+  /**
+   * These counts are whole numbers in an object of their own shape, which V8 stores in less memory. `unknown` is a part
+   * of `succeeded`, because work whose outcome was not seen must never look like good work that has gone missing.
+   */
+  private readonly step = { succeeded: 0, unknown: 0, failed: 0, redirected: 0, refused: 0 };
 
   constructor(
     private readonly name: string,
@@ -150,9 +153,10 @@ export class Ledger implements FailureRules {
     return looksLikeRetries && hasUsualSuccesses && !fallsShort(0, expectedDuringStreak);
   }
 
-  take({ count, failed, redirected, refused }: Ended): void {
+  take({ count, failed, unknown, redirected, refused }: Ended): void {
     const { step } = this;
     step.succeeded += Math.max(0, count - failed - redirected - refused);
+    step.unknown += unknown;
     step.failed += failed;
     step.redirected += redirected;
     step.refused += refused;
@@ -174,15 +178,24 @@ export class Ledger implements FailureRules {
   /** Judges the work that was counted in the last step. Returns true if some trouble has just been accepted as usual. */
   advance(ofStep: Pick<Answers, 'ms' | 'stray' | 'onOwnPath' | 'ofService'>, company?: Company): boolean {
     const { ms, stray, onOwnPath, ofService } = ofStep;
-    const { succeeded, redirected, refused, failed } = this.step;
+    const { succeeded, unknown, redirected, refused, failed } = this.step;
     const step = { ms, succeeded, redirected, refused, failed, stray, ofService, onOwnPath };
-    this.step.succeeded = this.step.redirected = this.step.refused = this.step.failed = 0;
+    this.step.succeeded = this.step.unknown = this.step.redirected = this.step.refused = this.step.failed = 0;
     const isAccepted = this.goodWork?.advance(step, company) === true;
     // Refused requests are not counted here, because those of a scanner would lower the share of failures.
-    const count = succeeded + redirected + failed;
+    const count = succeeded + redirected + failed - (unknown > 0 && this.awaitsRecovery(failed) ? unknown : 0);
     const areFailuresAccepted = this.failures.advance({ count, failed, ms }, this);
     this.calls?.advance(count, failed);
     return areFailuresAccepted || isAccepted;
+  }
+
+  /**
+   * True if most work has failed, and this step has no failure. Unknown outcomes are then left out, because they prove
+   * no recovery. At all other times they count, or they would raise the share of failures.
+   */
+  private awaitsRecovery(failedInStep: number): boolean {
+    const { isOpen, held } = this.failures;
+    return failedInStep === 0 && isOpen && held !== undefined && computeTallyShare(held) >= 1 / 2;
   }
 
   /** Clients are counted only once a member tells them apart, so that the work before does not look free of losers. */

@@ -11,9 +11,10 @@ import type { Company, GoodWork } from './good-work.js';
 import type { Rejection } from './rejected-work.js';
 import { Traffic, type TrafficState } from './traffic.js';
 import { FAILURES_MIN, OUTAGE_SHARE } from '../policy/index.js';
-import { findRouteStart, isInTotals, isRequest } from './routes.js';
+import { findRouteStart, isInTotals, isRequest, isTarget } from './routes.js';
 import { FailedWork, type StoredFailures } from './failed-work.js';
 import { type Ended, Ledger, type StoredLedger } from './ledger.js';
+import { UnknownOutcomes } from './unknown-outcomes.js';
 
 export interface StoredServiceLedger {
   readonly all: StoredLedger;
@@ -49,6 +50,7 @@ export class ServiceLedger implements Company {
    */
   readonly all: Ledger;
   readonly traffic: Traffic;
+  readonly unknown = new UnknownOutcomes();
   /**
    * The calls to all external hosts of the service are judged together, because some of those hosts are always dead.
    */
@@ -126,6 +128,7 @@ export class ServiceLedger implements Company {
 
   takeHistogram({ name, ledger }: NamedLedger, ended: Ended, { status, clients }: Histogram): void {
     ledger.take(ended);
+    if (!isTarget(name)) this.unknown.take(name, ended);
     if (clients !== undefined && isInTotals(name)) this.all.noteServed(clients);
     if (clients !== undefined) ledger.noteServed(clients);
     if (status === undefined || ended.redirected + ended.refused === 0) return;
@@ -181,6 +184,7 @@ export class ServiceLedger implements Company {
     const { countByStatus, unroutedByStart } = this;
     this.traffic.advance(step.count, step.ms, Math.max(step.ms, nowMs - this.stepAtMs));
     this.noteAdditional(step);
+    this.unknown.advance(step.ms);
     const ofOthers = { ms: step.ms, stray: 0, onOwnPath: 0, ofService: this.all.demandInStep };
     const hasStrays = step.unmatched > 0 || unroutedByStart.size > 0;
     const addStrays = (route: string): typeof ofOthers => {

@@ -28,7 +28,7 @@ export interface News {
   readonly increments: readonly Increment[];
 }
 
-interface Increment extends Record<'untimed' | 'failed' | 'redirected' | 'refused', number> {
+interface Increment extends Record<'untimed' | 'failed' | 'unknown' | 'redirected' | 'refused', number> {
   readonly name: string;
   readonly isTarget: boolean;
   readonly totals: { readonly n: number };
@@ -56,6 +56,7 @@ const HISTORIES_MAX = 400;
 const NO_RESULTS: Results = { count: 0, failed: 0 };
 
 const createCounts = (): Counts => ({ count: 0, failed: 0, rejected: 0 });
+const countKnown = ({ count, unknown = 0 }: Results): number => count - unknown;
 const countRejected = ({ refused = 0, redirected = 0 }: Results): number => refused + redirected;
 const isClearlyAbove = (tally: Tally, other: Tally): boolean =>
   computeTallyShare(tally) >= 1.5 * computeTallyShare(other) && compareShares(tally, other) >= CONFIRMS_FROM;
@@ -87,9 +88,10 @@ export class ReleaseRecord {
     };
     this.subscriptions = results.subscriptions ?? this.subscriptions;
     const rejected = countRejected(results) - countRejected(previous);
-    add(ALL_ROUTES, results.count - previous.count, results.failed - previous.failed, rejected);
-    for (const { name, isTarget, totals, untimed, failed, redirected, refused } of increments)
-      if (!isTarget) add(name, totals.n + untimed, failed, redirected + refused);
+    // Unknown outcomes are left out, because a release whose failures were not seen is no better than the next one.
+    add(ALL_ROUTES, countKnown(results) - countKnown(previous), results.failed - previous.failed, rejected);
+    for (const { name, isTarget, totals, untimed, failed, unknown, redirected, refused } of increments)
+      if (!isTarget) add(name, totals.n + untimed - unknown, failed, redirected + refused);
     this.heardAtMs = nowMs;
     for (const name of results.waiting?.flatMap(({ route, via }) => [route, via ?? route, ALL_ROUTES]) ?? []) {
       const history = this.histories.get(name);
