@@ -304,7 +304,7 @@ export class Agent {
     this.source.instrumentation.requests.count(server);
   }
 
-  /** Counts a message that the application has handled. `AgentModule` calls this for the handlers of microservices. */
+  /** Counts a message that the application has handled. The handlers of NestJS's microservices are counted without it. */
   countMessage(ok: boolean, handler?: string, error?: unknown): void {
     this.source.instrumentation.requests.countMessage(ok, handler, error);
   }

@@ -83,7 +83,9 @@ const watchBatches =
       noteHandlerError(work, error);
       throw error;
     }
-    task?.succeeded();
+    // A batch of which no record is resolved comes again, so its handler's return says nothing.
+    if (isResolvedOnReturn || work.offset > first) task?.succeeded();
+    else task?.unknown();
     if (isResolvedOnReturn) work.finished(Number(batch.lastOffset()));
     else if (work.offset > first || !payload.isRunning()) work.released();
     // A stale batch is not a failure, because after a seek the consumer may continue at another offset.

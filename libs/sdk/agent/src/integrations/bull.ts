@@ -6,6 +6,7 @@ import { addressOf, CallTable } from '../observe/call-table.js';
 import { noteSubscription } from '../observe/subscriptions.js';
 import type { Transport } from '../observe/target.js';
 import { type Task, Tasks } from '../observe/tasks.js';
+import { onFinalState, unknownUnlessStored } from './final-states.js';
 import type { Integration } from './integration.js';
 import { forgetRetries, keepsRetrying } from './retries.js';
 
@@ -50,21 +51,30 @@ function patchQueue({ prototype }: { prototype: object }): void {
     (original) =>
       function (...args) {
         const task = args[0] ? safely(() => beginJob(args[0] as Job)) : undefined;
-        return task === undefined ? original.apply(this, args) : task.run(() => original.apply(this, args));
+        if (task === undefined) return original.apply(this, args);
+        return unknownUnlessStored(
+          task.run(() => original.apply(this, args)),
+          () => task,
+        );
       },
   );
+  onFinalState(prototype, (queue: Queue, state, job: Job, error) => {
+    if (state === 'completed') {
+      forgetRetries(queue);
+      tasks.get(job)?.succeeded();
+    } else if (tasks.get(job) === undefined) beginJob(job)?.failed(error);
+  });
 }
 
 /** Every attempt ends in `moveToCompleted` or `moveToFailed`, even if it times out or has no handler. */
 function patchJob({ prototype }: { prototype: object }): void {
-  before(prototype, 'moveToCompleted', (job: Job) => {
-    forgetRetries(job.queue);
-    tasks.get(job)?.succeeded();
-  });
+  before(prototype, 'moveToCompleted', (job: Job) => tasks.get(job)?.returned());
   before(prototype, 'moveToFailed', (job: Job, [error]) => {
     const [task, attempt] = [tasks.get(job), job.attemptsMade + 1];
     const isLast = attempt >= (job.opts.attempts ?? 0) || fieldsOf(job)['_discarded'] === true;
-    if (isLast || keepsRetrying(job.queue, job.id, attempt)) task?.failed(error);
+    // If the result could not be stored for want of Redis or of the lock, the job's state is not known yet.
+    if (task?.returnedAtMs !== undefined && !(error instanceof TypeError)) task.unknown();
+    else if (isLast || keepsRetrying(job.queue, job.id, attempt)) task?.failed(error);
     else task?.drop();
   });
 }

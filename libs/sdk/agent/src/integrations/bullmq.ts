@@ -2,11 +2,13 @@
 import { handlerOfQueue } from '@muster/counting';
 import { before, fieldsOf, follow, type Outcome, safely, type Undo, wrap } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
+import { privateSlot } from '../hooks/private-slot.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import { originOf } from '../observe/origins.js';
 import { noteSubscription } from '../observe/subscriptions.js';
 import type { Transport } from '../observe/target.js';
 import { type Task, Tasks } from '../observe/tasks.js';
+import { onFinalState, unknownUnlessStored } from './final-states.js';
 import type { Integration } from './integration.js';
 import { forgetRetries, keepsRetrying } from './retries.js';
 
@@ -20,6 +22,8 @@ type Worker = Queue & Readonly<Record<'running' | 'closing' | 'paused' | 'proces
 interface Job {
   readonly id: string;
   readonly attemptsMade: number;
+  /** It is set once the job will not be tried again. */
+  readonly finishedOn?: number;
   readonly discarded?: boolean;
   readonly opts: { readonly attempts?: number };
 }
@@ -30,6 +34,7 @@ const RATE_LIMITED = 'bullmq:rateLimitExceeded';
 /** If a Redis server has ended a worker's loop, that server keeps the blame for this long after its last failure. */
 const AWAY_MS = 60_000;
 
+const tasks = privateSlot<Task | undefined>();
 const losses = new WeakMap<Worker, Undo | undefined>();
 const transports = new WeakMap<Queue, Transport>();
 
@@ -46,13 +51,22 @@ function isFailure(worker: Worker, job: Job, error: unknown): boolean {
   return keepsRetrying(worker, job.id, attempt);
 }
 
-const outcomeOfJob = (worker: Worker, job: Job, task: Task): Omit<Outcome, 'drop'> => ({
-  succeeded() {
+function failJob(worker: Worker, job: Job, error: unknown): void {
+  const task = tasks.get(job);
+  if (safely(() => isFailure(worker, job, error))) task?.failed(error);
+  else task?.drop();
+}
+
+/** A job without a task has failed before its processor could run, as after it has stalled too often. */
+function endJob(worker: Worker, state: 'completed' | 'failed', job: Job, error: unknown): void {
+  const task = tasks.get(job);
+  if (state === 'completed') {
     forgetRetries(worker);
-    task.succeeded();
-  },
-  failed: (error) => (safely(() => isFailure(worker, job, error)) ? task.failed(error) : task.drop()),
-});
+    task?.succeeded();
+  } else if (task === undefined) Tasks.current?.begin({ name: handlerOf(worker) }).failed(error);
+  else if (job.finishedOn) task.failed(error);
+  else task.drop();
+}
 
 function beginLoop(worker: Worker): Outcome | undefined {
   if (worker.running || !worker.processFn) return undefined;
@@ -76,12 +90,25 @@ function patchWorker(exports: unknown): void {
     'callProcessJob',
     (original) =>
       function (...args) {
-        const worker = this as Worker;
-        const task = safely(() => Tasks.current?.begin({ name: handlerOf(worker) }));
+        const [worker, job] = [this as Worker, args[0] as Job];
+        const task = safely(() => tasks.set(job, Tasks.current?.begin({ name: handlerOf(worker) })));
         const run = (): unknown => original.apply(this, args);
-        return task === undefined ? run() : task.runAwaited(run, outcomeOfJob(worker, args[0] as Job, task));
+        if (task === undefined) return run();
+        return task.runAwaited(run, {
+          succeeded: () => task.returned(),
+          failed: (error) => failJob(worker, job, error),
+        });
       },
   );
+  wrap(
+    prototype,
+    'processJob',
+    (original) =>
+      function (...args) {
+        return unknownUnlessStored(original.apply(this, args), () => tasks.get(args[0]));
+      },
+  );
+  onFinalState(prototype, endJob);
 }
 
 /** Finds the Redis address of a queue. The `connection` option is either a client or the options for a client. */

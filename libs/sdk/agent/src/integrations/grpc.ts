@@ -9,7 +9,7 @@ import { prototypeOf } from '../hooks/libraries.js';
 import { CallTable, TELEMETRY } from '../observe/call-table.js';
 import type { Call } from '../observe/call.js';
 import { privateIp, withoutPort } from '../observe/hosts.js';
-import { observeGrpcServer } from './grpc-server.js';
+import { observeGrpcServer, observeGrpcStatuses } from './grpc-server.js';
 import type { Integration } from './integration.js';
 
 interface Channel {
@@ -83,7 +83,15 @@ function patch(exports: unknown): void {
   });
 }
 
-export const grpc: Integration = { module: '@grpc/grpc-js', majors: [1, 1], patches: { 'build/src/index.js': patch } };
+export const grpc: Integration = {
+  module: '@grpc/grpc-js',
+  majors: [1, 1],
+  patches: {
+    'build/src/index.js': patch,
+    'build/src/server-call.js': observeGrpcStatuses,
+    'build/src/server-interceptors.js': observeGrpcStatuses,
+  },
+};
 
 /**
  * Begins a call that never counts as overdue, because a channel does not know which calls are streams. A call that

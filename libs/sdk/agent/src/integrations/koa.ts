@@ -113,7 +113,7 @@ export function observeKoaMiddleware(): void {
 
 export const koa: Integration = {
   module: 'koa',
-  majors: [2, 3],
+  majors: [2, 4],
   patches: {
     'lib/application.js'({ prototype }: { prototype: object }) {
       before(prototype, 'callback', declareRoutes);

@@ -183,10 +183,10 @@ class Loop {
     this.release()?.succeeded();
   }
 
-  /** Ends the loop. The last record gets no result, because a `break` cannot be told from an error. */
+  /** Ends the loop. The outcome of the last record is unknown, because a `break` cannot be told from an error. */
   leave(): void {
     if (readers.get(this.stream) === this) readers.set(this.stream, undefined);
-    this.release()?.drop();
+    this.release()?.unknown();
   }
 
   private release(): Task | undefined {

@@ -12,7 +12,7 @@ const inUse = (pool: Pool): unknown[] => pool['_inUseObjects'].map(({ resource }
 
 export const sequelizePool: Integration = {
   module: 'sequelize-pool',
-  majors: [7, 7],
+  majors: [7, 8],
   patches: {
     'lib/Pool.js': (exports) =>
       follow(prototypeOf(exports, 'Pool'), 'acquire', (pool: Pool) =>

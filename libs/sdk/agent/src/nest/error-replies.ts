@@ -5,6 +5,9 @@ import { fieldsOf } from '../hooks/guards.js';
 import { isFault, type Refusal, refusalWith } from '../observe/faults.js';
 import type { Work } from '../observe/work.js';
 
+/** The usual interceptor for time limits throws this status, although the handler is at fault and not its caller. */
+const REQUEST_TIMEOUT = 408;
+
 /**
  * Returns the refusal in an error, or undefined if the error is a failure. An `RpcException` or `WsException` is
  * a refusal, unless it carries the status of a fault, a bug, or the error of a failed call. Any other error is a
@@ -12,7 +15,10 @@ import type { Work } from '../observe/work.js';
  */
 export function refusalIn(error: unknown, work: Work | undefined): Refusal | undefined {
   const { getStatus, getError } = fieldsOf(error);
-  if (typeof getStatus === 'function') return refusalWith(getStatus.call(error), error);
+  if (typeof getStatus === 'function') {
+    const given: unknown = getStatus.call(error);
+    return given === REQUEST_TIMEOUT ? undefined : refusalWith(given, error);
+  }
   if (typeof getError !== 'function') return undefined;
   const reply: unknown = getError.call(error);
   const { status, statusCode = status, code } = fieldsOf(reply);

@@ -11,6 +11,7 @@ import { isEnabled } from '../hooks/disabled.js';
 import { observeNestLogger } from '../integrations/loggers.js';
 import { observeHandlers } from './exception-handlers.js';
 import { CONTEXT_CREATOR_FILES, observeGuardsAndPipes } from './guards-and-pipes.js';
+import { observeReplies, SERVER_FILE } from './replies.js';
 
 let isObserved = false;
 
@@ -21,7 +22,8 @@ export async function observeNestErrors(onFatal: (error: unknown) => void): Prom
   observeNestLogger(Logger);
   observeHandlers({ ExceptionHandler, ExceptionsHandler, ExternalExceptionsHandler }, onFatal);
   // The files' names are not literals, so that a bundler does not demand a package that the application may lack.
-  await Promise.allSettled(
-    Object.values(CONTEXT_CREATOR_FILES).map((file) => import(file).then(observeGuardsAndPipes)),
-  );
+  await Promise.allSettled([
+    ...Object.values(CONTEXT_CREATOR_FILES).map((file) => import(file).then(observeGuardsAndPipes)),
+    import(SERVER_FILE).then(observeReplies),
+  ]);
 }

@@ -1,7 +1,17 @@
-/** Counts the messages that a guard or a pipe stops with an error, because their handler never runs to count them. */
-import { after, before, type Fields, fieldsOf, type Method, oncePerPrototype, safely, wrap } from '../hooks/guards.js';
+/** Follows the guards, pipes and interceptors around a message handler, because each of them can fail its message. */
+import {
+  after,
+  before,
+  type Fields,
+  fieldsOf,
+  type Method,
+  oncePerClass,
+  oncePerPrototype,
+  safely,
+  wrap,
+} from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
-import { countStopped } from './messages.js';
+import { countStopped, runIntercepted } from './messages.js';
 
 /** These files of NestJS have the classes that put guards and pipes in front of each handler. */
 export const CONTEXT_CREATOR_FILES = {
@@ -42,8 +52,24 @@ function watchResultOf(prototype: object, method: string, isNeeded: (args: unkno
   );
 }
 
+const observeInterceptors = oncePerClass((prototype) => {
+  wrap(
+    prototype,
+    'intercept',
+    (intercept) =>
+      function (...args) {
+        const [interceptors, given, controller, handler] = args as [unknown[] | undefined, unknown[], object, object];
+        if (!interceptors?.length) return intercept.apply(this, args);
+        return runIntercepted(controller, handler, given, () => intercept.apply(this, args));
+      },
+  );
+});
+
 const patch = oncePerPrototype((prototype) => {
-  before(prototype, 'create', (_, args) => (binding = args));
+  before(prototype, 'create', ({ interceptorsConsumer }: Fields, args) => {
+    binding = args;
+    observeInterceptors(interceptorsConsumer);
+  });
   after(prototype, 'create', () => (binding = []));
   watchResultOf(prototype, 'createGuardsFn', () => true);
   watchResultOf(prototype, 'createPipesFn', hasPipes);

@@ -10,23 +10,40 @@ import { isEnabled } from '../hooks/disabled.js';
 import { after, fieldsOf, safely } from '../hooks/guards.js';
 import { tasksOf } from '../instrumentation.js';
 import { destinationOf, type Observer, type Stream, type StreamClass } from '../integrations/nest-microservices.js';
+import { hasContext, startingWork } from '../observe/context.js';
 import { noteSubscription } from '../observe/subscriptions.js';
 import type { Task, TaskRule } from '../observe/tasks.js';
 import { noteCounted } from '../observe/uncounted.js';
 import { findGrpcClient, findSocketClient } from '../requests/clients.js';
 import { refusalIn } from './error-replies.js';
+import { afterReplies, noteReply, observeSocketIoReplies } from './replies.js';
 
 type Handler = (this: object, ...args: unknown[]) => unknown;
 /** Returns the agent that is to count a message. */
 export type Count = () => Agent | undefined;
-interface Outcome {
-  succeeded(): void;
-  failed(error: unknown): void;
+
+interface Rule extends TaskRule {
+  /** True if the transport sends what the handler returns, and `replies.ts` learns when it cannot. */
+  readonly hasReply: boolean;
+  readonly isGrpc: boolean;
+  readonly isSocket: boolean;
+  readonly Observable: StreamClass;
+}
+
+/** Follows a message through its handler, or through the interceptors around that handler. */
+interface Run {
+  readonly task: Task | undefined;
+  readonly rule: Rule;
+  /** This task may be idle for any time if the result is a stream. Interceptors turn every result into a stream. */
+  readonly idling?: Task | undefined;
+  fail(error: unknown): void;
 }
 
 export const GATEWAY_METADATA = 'websockets:is_gateway';
 const HANDLER_METADATA = 'microservices:handler_type';
 const SOCKET_HANDLER_METADATA = 'websockets:message_mapping';
+/** This is `PatternHandler.MESSAGE`, the type of a handler that replies. */
+const REPLYING = 1;
 const PATTERN_METADATA = 'microservices:pattern';
 const GRPC = { metadata: 'microservices:transport', value: 4 };
 const reflect = Reflect as unknown as { getMetadata(key: string, target: object): unknown };
@@ -36,7 +53,9 @@ const reflect = Reflect as unknown as { getMetadata(key: string, target: object)
  */
 const counts = new WeakMap<object, Count>();
 /** Holds the task rule of each handler, by the handler's wrapper. */
-const rules = new WeakMap<object, TaskRule>();
+const rules = new WeakMap<object, Rule>();
+/** Holds the tasks that have begun at their interceptors, by their work. */
+const intercepted = new WeakMap<object, Task>();
 
 const countOf = (controller: object | undefined): Count | undefined =>
   controller && (counts.get(controller) ?? counts.get(Object.getPrototypeOf(controller) as object));
@@ -76,13 +95,46 @@ export function countMessagesOf(prototype: object, Observable: StreamClass, coun
 
 /** Counts a message that a guard or a pipe has kept from its handler. */
 export function countStopped(controller: object, handler: object, error: unknown): void {
-  const [agent, rule] = [countOf(controller)?.(), rules.get(handler)];
-  if (agent !== undefined && rule !== undefined) countError(agent, tasksOf.get(agent)?.begin(rule), error);
+  const rule = rules.get(handler);
+  if (rule !== undefined) countError(findIntercepted(rule) ?? beginTask(controller, rule, []), error);
 }
 
-function countError(agent: Agent | undefined, task: Task | undefined, error: unknown): void {
+/**
+ * Counts a message by what its interceptors make of it, because they may fail it after its handler has returned, as a
+ * time limit does. That takes a context, in which the handler finds the task again.
+ */
+export function runIntercepted(
+  controller: object,
+  handler: object,
+  args: unknown[],
+  intercept: () => unknown,
+): unknown {
+  const rule = hasContext() ? rules.get(handler) : undefined;
+  const task = rule && safely(() => beginTask(controller, rule, args));
+  if (rule === undefined || task === undefined) return intercept();
+  intercepted.set(task.work, task);
+  return follow({ task, rule, fail: (error) => countError(task, error) }, intercept);
+}
+
+/** The task may be over, as when a handler outlives its time limit, or an interceptor runs it again. */
+function findIntercepted(rule: Rule): Task | undefined {
+  const work = startingWork();
+  const task = work && intercepted.get(work);
+  return task?.rule.name === rule.name ? task : undefined;
+}
+
+function beginTask(controller: object, rule: Rule, args: unknown[]): Task | undefined {
+  const agent = countOf(controller)?.();
+  const task = agent && tasksOf.get(agent)?.begin(rule);
+  if (task === undefined) return undefined;
+  if (rule.isGrpc) task.isOpenEnded = typeof fieldsOf(args[0]).pipe === 'function';
+  if ((rule.isGrpc || rule.isSocket) && isEnabled('clients'))
+    task.work.client = safely(() => (rule.isGrpc ? findGrpcClient(args[1]) : findSocketClient(args)));
+  return task;
+}
+
+function countError(task: Task | undefined, error: unknown): void {
   const refusal = safely(() => refusalIn(error, task?.work));
-  agent?.countMessage(refusal !== undefined);
   if (refusal === undefined) task?.failed(error);
   else task?.refused(refusal.error, refusal.status);
 }
@@ -121,55 +173,33 @@ function observeBinding(): void {
   });
 }
 
-const findGrpcClientIn = ([, metadata]: unknown[]): number | undefined => findGrpcClient(metadata);
-
 function wrapHandler(handler: Handler, name: string, Observable: StreamClass): Handler {
   const isSocket = isOfSocket(handler);
-  const rule = { name: `handler ${name}`, isNested: !isSocket };
-  if (isSocket) ['socket.io', 'ws'].forEach(noteCounted);
   const isGrpc = reflect.getMetadata(GRPC.metadata, handler) === GRPC.value;
-  const findClient = isEnabled('clients') && ((isGrpc && findGrpcClientIn) || (isSocket && findSocketClient));
+  const hasReply = isSocket || reflect.getMetadata(HANDLER_METADATA, handler) === REPLYING;
+  const rule = {
+    name: `handler ${name}`,
+    isNested: !isSocket,
+    isInTotals: true,
+    hasReply,
+    isGrpc,
+    isSocket,
+    Observable,
+  };
+  if (isSocket) ['socket.io', 'ws'].forEach(noteCounted);
+  if (isSocket) observeSocketIoReplies();
   observeBinding();
   const wrapper: Handler = function (...args) {
-    const count = countOf(this);
     const attempt = currentAttempt();
-    if (count === undefined && attempt === undefined) return handler.apply(this, args);
-    const agent = count?.();
-    const task = agent && tasksOf.get(agent)?.begin(rule);
-    if (task && isGrpc) task.isOpenEnded = typeof fieldsOf(args[0]).pipe === 'function';
-    if (task && findClient) task.work.client = safely(() => findClient(args));
-    const inTask = <T>(run: () => T): T => (task === undefined ? run() : task.run(run));
-    const outcome: Outcome = {
-      succeeded() {
-        agent?.countMessage(true);
-        task?.succeeded();
-      },
-      failed(error) {
-        if (attempt !== undefined) attempt.error = error;
-        countError(agent, task, error);
-      },
+    if (countOf(this) === undefined && attempt === undefined) return handler.apply(this, args);
+    // Behind interceptors, the handler adds only its errors, which those may mask.
+    const outer = findIntercepted(rule);
+    const task = outer === undefined ? beginTask(this, rule, args) : undefined;
+    const fail = (error: unknown): void => {
+      if (attempt !== undefined) attempt.error = error;
+      countError(outer ?? task, error);
     };
-    const subscribe = (stream: Stream, to: Observer): unknown => {
-      if (task && (isGrpc || isSocket)) task.isOpenEnded = true;
-      const subscription = inTask(() => stream.subscribe(forwardTo(to, outcome, () => task?.succeeded())));
-      subscription.add(() => task?.drop());
-      return subscription;
-    };
-    const fail = (error: unknown): never => {
-      outcome.failed(error);
-      throw error;
-    };
-    const end = (result: unknown): unknown => {
-      if (result instanceof Observable && !isSubject(result)) return new Observable((to) => subscribe(result, to));
-      outcome.succeeded();
-      return result;
-    };
-    try {
-      const result = inTask(() => handler.apply(this, args));
-      return result instanceof Promise ? result.then(end, fail) : end(result);
-    } catch (error) {
-      return fail(error);
-    }
+    return follow({ task, rule, idling: outer ?? task, fail }, () => handler.apply(this, args));
   };
   rules.set(wrapper, rule);
   // Metadata is looked up along the prototype chain, so the handler keeps its patterns, guards and pipes.
@@ -183,18 +213,60 @@ function wrapHandler(handler: Handler, name: string, Observable: StreamClass): H
  */
 const isSubject = (stream: Stream): boolean => 'next' in stream && !('source' in stream);
 
-/** Passes a handler's stream on to its observer. The task ends at the first value, because a stream may never end. */
-const forwardTo = (to: Observer, outcome: Outcome, onValue: () => void): Observer => ({
-  next(value) {
-    onValue();
-    to.next(value);
-  },
-  error(error) {
-    outcome.failed(error);
-    to.error(error);
-  },
-  complete() {
-    outcome.succeeded();
-    to.complete();
-  },
-});
+/** Runs a handler, and ends its task by the value, promise or stream that the handler returns. */
+function follow(run: Run, handler: () => unknown): unknown {
+  const { task, rule } = run;
+  const rethrow = (error: unknown): never => {
+    run.fail(error);
+    throw error;
+  };
+  const end = (result: unknown): unknown => {
+    if (!(result instanceof rule.Observable)) {
+      noteValue(run, result);
+      succeed(run);
+    } else if (isSubject(result)) task?.unknown();
+    else return new rule.Observable((to) => subscribe(run, result, to));
+    return result;
+  };
+  try {
+    const result = task === undefined ? handler() : task.run(handler);
+    return result instanceof Promise ? result.then(end, rethrow) : end(result);
+  } catch (error) {
+    return rethrow(error);
+  }
+}
+
+/** A task cannot hang after its first value, because a stream may never end. It may still fail. */
+function noteValue({ task, rule }: Run, value: unknown): void {
+  task?.returned();
+  if (task && rule.hasReply) noteReply(value, (error) => task.failed(error));
+}
+
+function succeed({ task, rule }: Run): void {
+  task?.returned();
+  if (task && rule.hasReply) afterReplies(() => task.succeeded());
+  else task?.succeeded();
+}
+
+function subscribe(run: Run, stream: Stream, to: Observer): unknown {
+  const { task, rule, idling } = run;
+  const observer: Observer = {
+    next(value) {
+      noteValue(run, value);
+      to.next(value);
+    },
+    error(error) {
+      run.fail(error);
+      to.error(error);
+    },
+    complete() {
+      succeed(run);
+      to.complete();
+    },
+  };
+  if (idling && (rule.isGrpc || rule.isSocket)) idling.isOpenEnded = true;
+  const subscription = task === undefined ? stream.subscribe(observer) : task.run(() => stream.subscribe(observer));
+  // A caller that leaves has got all that it wanted if there was a value, and otherwise nothing.
+  subscription.add(() => (task?.returnedAtMs === undefined ? task?.drop() : succeed(run)));
+  return subscription;
+}

@@ -10,6 +10,7 @@ import type { StreamClass } from '../integrations/nest-microservices.js';
 import { observeHandlers } from './exception-handlers.js';
 import { CONTEXT_CREATOR_FILES, observeGuardsAndPipes } from './guards-and-pipes.js';
 import { type Count, countMessagesOf, GATEWAY_METADATA } from './messages.js';
+import { observeReplies, SERVER_FILE } from './replies.js';
 
 export interface NestObserver {
   /** Names a file of the application, from which the application's copy of NestJS is resolved. */
@@ -48,9 +49,12 @@ export function observeNest({ from, onLoaded, onFatal, count }: NestObserver): v
     observeGuardsAndPipes(classes);
   };
   const importCreator = (file: string): void => {
-    if (!observed.has(file)) importFile(file, (classes) => observeCreator(file, classes));
+    if (observed.has(file)) return;
+    importFile(file, (classes) => observeCreator(file, classes));
+    if (file === CONTEXT_CREATOR_FILES.controller) importFile(SERVER_FILE, observeReplies);
   };
   for (const file of CREATOR_FILES.values()) whenLoaded(file, (classes) => observeCreator(file, classes));
+  whenLoaded(SERVER_FILE, observeReplies);
   for (const file of HANDLER_FILES) whenLoaded(file, (classes) => observe(file, classes));
   whenLoaded('rxjs/dist/cjs/index.js', (rxjs: { Observable: StreamClass }) => (Observable ??= rxjs.Observable));
   whenLoaded('reflect-metadata/Reflect.js', () =>

@@ -1,5 +1,5 @@
 /** Hands work that has ended to the counting core, together with the evidence that only this process has. */
-import { type Evidence, type Failure, findOrigin, type RouteTable } from '@muster/counting';
+import { type Evidence, type Failure, findOrigin, type RouteTable, UNKNOWN } from '@muster/counting';
 import { safely } from '../hooks/guards.js';
 import { CallTable } from './call-table.js';
 import { handledBy, withFileError } from './handled-errors.js';
@@ -16,6 +16,11 @@ export function countFailure(routes: RouteTable, name: string, nowMs: number, wo
   const failure = withFileError(given, work);
   work.measure(nowMs);
   routes.count(name, nowMs, work, { is: 'failed', failure, evidence: gatherEvidence(work, failure, nowMs) });
+}
+
+export function countUnknown(routes: RouteTable, name: string, nowMs: number, work: Work): void {
+  work.measure(nowMs);
+  routes.count(name, nowMs, work, UNKNOWN);
 }
 
 /** Returns the URL of the target on which a health check has failed. A check is work too, but is not counted. */

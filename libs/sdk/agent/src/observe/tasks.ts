@@ -7,12 +7,15 @@ import {
   removePlaced,
   type RouteTable,
   Statuses,
+  SUCCEEDED,
   type Totals,
+  UNKNOWN,
+  type WorkOutcome,
 } from '@muster/counting';
 import { isEnabled } from '../hooks/disabled.js';
 import { type Outcome, safely, type Undo } from '../hooks/guards.js';
 import { currentWork, hasContext, within } from './context.js';
-import { countFailure, countSuccess } from './count-work.js';
+import { countFailure, countSuccess, countUnknown } from './count-work.js';
 import { classOf } from './failure.js';
 import { noteThrown } from './handled-errors.js';
 import { Work } from './work.js';
@@ -44,7 +47,9 @@ interface Loss {
 const OPEN_MAX = 10_000;
 const LOSSES_MAX = 100;
 const HUNG: Failure = { class: 'timeout', code: 'hung' };
-const ABANDONED: Failure = { class: 'timeout', code: 'abandoned' };
+const ABANDONED: WorkOutcome = { is: 'failed', failure: { class: 'timeout', code: 'abandoned' } };
+/** A task is not timed if its outcome comes this long after its handler has returned, because that time is not its own. */
+const LATE_OUTCOME_MS = 100;
 
 /** Classifies an error that the application has thrown. The look into it is guarded, because its getters may throw. */
 export const thrownFailure = (error: unknown): Failure => ({
@@ -57,6 +62,8 @@ export class Task implements Outcome {
   isHung = false;
   /** True if the task serves a stream, which may be idle for any time. */
   isOpenEnded = false;
+  /** When the handler has returned, if the outcome came or comes later. */
+  returnedAtMs: number | undefined;
   place = -1;
 
   constructor(
@@ -64,8 +71,9 @@ export class Task implements Outcome {
     readonly work: Work,
     /** A task that has begun later has a higher number. */
     readonly serial: number,
-    /** A `failure` of null ends the task without counting a result. */
-    private readonly end: (task: Task, failure?: Failure | null) => void,
+    private readonly nowMs: () => number,
+    /** An `outcome` of null ends the task without counting it. */
+    private readonly end: (task: Task, outcome: WorkOutcome | null) => void,
     private readonly refuse: (task: Task, error: unknown, status: number) => void,
   ) {}
 
@@ -90,12 +98,23 @@ export class Task implements Outcome {
     }
   }
 
+  /** Notes that the handler has done its part, and that the library has yet to confirm. The task can no longer hang. */
+  returned(): void {
+    this.returnedAtMs ??= this.nowMs();
+  }
+
+  /** Call it only when the final outcome was seen to be good. */
   succeeded(): void {
-    safely(() => this.end(this));
+    safely(() => this.end(this, SUCCEEDED));
+  }
+
+  /** Ends a task whose final outcome cannot be seen. */
+  unknown(): void {
+    safely(() => this.end(this, UNKNOWN));
   }
 
   failed(error: unknown, failure?: Failure): void {
-    safely(() => this.end(this, failure ?? thrownFailure(error)));
+    safely(() => this.end(this, { is: 'failed', failure: failure ?? thrownFailure(error) }));
   }
 
   /** Ends a task that has answered with a deliberate error. That counts like an HTTP answer with this status of 4xx. */
@@ -107,6 +126,9 @@ export class Task implements Outcome {
     safely(() => this.end(this, null));
   }
 }
+
+/** True while the handler of a task should end soon. */
+const isOwed = ({ isOpenEnded, returnedAtMs }: Task): boolean => !isOpenEnded && returnedAtMs === undefined;
 
 export class Tasks {
   /** The hooks begin their tasks in this instance, and do nothing while it is null. */
@@ -136,7 +158,7 @@ export class Tasks {
     if (ofTransport && this.routes.isFailing(ofTransport.rule.name))
       this.routes.endStreak(ofTransport.rule.name, this.nowMs());
     const rule = isWatched ? { ...given, isWatched } : given;
-    const task = new Task(rule, new Work(this.nowMs()), this.begunCount++, this.end, this.refuse);
+    const task = new Task(rule, new Work(this.nowMs()), this.begunCount++, this.nowMs, this.end, this.refuse);
     task.work.name = given.name;
     // An exception filter runs in the context of the transport, and may pass the record on.
     if (ofTransport) ofTransport.work.successor = task.work;
@@ -162,7 +184,7 @@ export class Tasks {
 
   /** Ends a task whose caller has left. That is a failure only if the caller could have expected an answer by then. */
   abandon(task: Task): void {
-    const isLate = !task.isOpenEnded && this.routes.isAbandoned(task.rule.name, this.nowMs() - task.work.startedMs);
+    const isLate = isOwed(task) && this.routes.isAbandoned(task.rule.name, this.nowMs() - task.work.startedMs);
     this.end(task, isLate ? ABANDONED : null);
   }
 
@@ -174,7 +196,7 @@ export class Tasks {
       else routes.markUnsubscribed(loss.name, nowMs, loss.sinceMs, loss.failure);
     for (const task of this.listOldestFirst()) {
       const { rule, work } = task;
-      if (task.isOpenEnded || (rule.isWatched && this.isInsideWatched(task))) continue;
+      if (!isOwed(task) || (rule.isWatched && this.isInsideWatched(task))) continue;
       const verdict = routes.judgeTask(rule.name, work, nowMs, rule.limitMs);
       const isCounted = task.isHung && (verdict !== 'stuck' || routes.isFailing(rule.name));
       if (verdict === 'lost') task.drop();
@@ -187,14 +209,14 @@ export class Tasks {
   /** Lists the open tasks that began before that time, except those that later tasks have overtaken. */
   waiting(beforeMs: number): { route: string; work: Work }[] {
     return this.listOldestFirst()
-      .filter(({ work, isOpenEnded }) => work.startedMs < beforeMs && !isOpenEnded)
+      .filter((task) => task.work.startedMs < beforeMs && isOwed(task))
       .filter(({ rule, work }) => rule.isWatched || !this.routes.isOvertaken(rule.name, work))
       .map(({ rule, work }) => ({ route: rule.name, work }));
   }
 
   /** Returns when the oldest open task began. Streams are ignored, and without any other task the result is Infinity. */
   oldestStartMs(): number {
-    return this.open.reduce((ms, { work, isOpenEnded }) => (isOpenEnded ? ms : Math.min(ms, work.startedMs)), Infinity);
+    return this.open.reduce((ms, task) => (isOwed(task) ? Math.min(ms, task.work.startedMs) : ms), Infinity);
   }
 
   private listOldestFirst(): Task[] {
@@ -206,25 +228,27 @@ export class Tasks {
     return !rule.isNested || hasContext() || this.watchedCount > 0;
   }
 
-  /** If a stream is refused after its first value, its task has already ended, so only the totals count the refusal. */
   private readonly refuse = (task: Task, error: unknown, status: number): void => {
+    if (task.work.isOver) return;
     this.statuses.add(status);
-    if (!task.work.isOver) noteThrown(error, task.work, this.nowMs());
-    this.end(task, undefined, status);
+    noteThrown(error, task.work, this.nowMs());
+    this.end(task, { is: 'succeeded', status });
   };
 
-  private readonly end = (task: Task, failure?: Failure | null, status?: number): void => {
+  private readonly end = (task: Task, outcome: WorkOutcome | null): void => {
     const { rule, work, isHung, isOpenEnded } = task;
     if (work.isOver) return;
     const nowMs = this.nowMs();
-    if (isOpenEnded) work.isTimed = false;
+    const returnedAtMs = task.returnedAtMs ?? nowMs;
+    if (isOpenEnded || nowMs - returnedAtMs >= LATE_OUTCOME_MS) work.isTimed = false;
     removePlaced(this.open, task);
     if (rule.isWatched && !rule.isNested) this.watchedCount -= 1;
-    if (rule.isInTotals && failure !== null) this.totals?.observe(failure === undefined ? 'succeeded' : 'failed');
-    if (failure === undefined) {
-      this.routes.answered(rule.name, nowMs - work.startedMs);
-      countSuccess(this.routes, rule.name, nowMs, work, status);
-    } else if (failure !== null && !isHung) countFailure(this.routes, rule.name, nowMs, work, failure);
+    if (rule.isInTotals && outcome !== null) this.totals?.observe(outcome.is);
+    if (outcome?.is === 'succeeded' || outcome?.is === 'unknown')
+      this.routes.answered(rule.name, returnedAtMs - work.startedMs);
+    if (outcome?.is === 'succeeded') countSuccess(this.routes, rule.name, nowMs, work, outcome.status);
+    else if (outcome?.is === 'unknown') countUnknown(this.routes, rule.name, nowMs, work);
+    else if (outcome !== null && !isHung) countFailure(this.routes, rule.name, nowMs, work, outcome.failure);
     work.end();
   };
 }

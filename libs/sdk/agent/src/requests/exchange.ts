@@ -6,6 +6,7 @@ import { privateSlot } from '../hooks/private-slot.js';
 import { enter } from '../observe/context.js';
 import type { Refusal } from '../observe/faults.js';
 import type { Work } from '../observe/work.js';
+import type { AnswerBody } from './answer-body.js';
 import type { Operation } from './operations.js';
 import { guessedPattern } from './route-names.js';
 import type { TrpcAnswer } from './trpc.js';
@@ -24,12 +25,18 @@ export class Exchange {
   failure: Failure | undefined;
   /** Holds a refusal that the status does not show. */
   refusal: Refusal | undefined;
+  /** True if the answer may hide an error that the agent could not read. */
+  isUnknown = false;
   /** Lists the operations that are counted instead of this request. */
   operations: Operation[] | undefined;
   /** Holds the GraphQL schema of those operations. */
   schema: object | undefined;
-  /** True if only the root resolvers of the operations are hooked, so that the answer must show their other errors. */
-  seesOnlyRoots = false;
+  /** True if the hooks miss some errors of the operations, so that the answer must show those. */
+  needsAnswer = false;
+  /** It is null if the answer is not read for errors of GraphQL, and undefined until the answer begins. */
+  graphqlBody: AnswerBody | null | undefined;
+  /** Holds the last argument of `writeHead`, whose headers `getHeader` may not know. */
+  headersOfWriteHead: unknown;
   /** It is null if the answer is none of tRPC, and undefined until the answer begins. */
   trpc: TrpcAnswer | null | undefined;
   /** Gives the index in the list of requests that are not counted yet, or -1 once this request is counted. */
@@ -42,6 +49,17 @@ export class Exchange {
     readonly url: string,
     readonly work: Work,
   ) {}
+
+  /** Returns an empty string if the answer lacks the header. `name` must be in lower case. */
+  headerOfAnswer(name: string): string {
+    const value = this.response.getHeader(name);
+    if (value !== undefined) return String(value);
+    const given = this.headersOfWriteHead;
+    if (typeof given !== 'object') return '';
+    for (const key in given)
+      if (key.length === name.length && key.toLowerCase() === name) return String(fieldsOf(given)[key]);
+    return '';
+  }
 }
 
 /** Finds the exchange that belongs to a request object of Node. */

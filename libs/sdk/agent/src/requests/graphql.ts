@@ -1,17 +1,19 @@
 /**
  * Reads the errors in a GraphQL answer, which usually has the status 200. That shows what no hook of an executor sees: an
- * invalid document, an error below a root field of an imported Yoga, and a failure inside a bundle. The body is not kept.
+ * invalid document, an error below a root field of an imported Yoga, a deferred error, and a failure inside a bundle.
  */
 import { jsonIn } from '@muster/base';
 import { fieldsOf } from '../hooks/guards.js';
 import { refusalWith } from '../observe/faults.js';
+import { ANSWER_BYTES_MAX, AnswerBody } from './answer-body.js';
 import type { Exchange } from './exchange.js';
 import { judgeError, SERVER_FAULT } from './graphql-errors.js';
 import { addOutcome, OPERATIONS_MAX, type Outcome } from './operations.js';
 
 const QUERY_BY_GET = /^[^?]*\/(?:graphql|gql|query)\/?(?:\?|$)|[?&](?:query|extensions)=/i;
+const GRAPHQL_PATH = /^[^?]*\/(?:graphql|gql)\/?(?:\?|$)/i;
 /** An answer without data is short. A longer one is read only for fields whose errors no hook has seen. */
-const BYTES_MAX = { withoutData: 16_384, withData: 1_000_000 };
+const SHORT_BYTES = 16_384;
 const INVALID_MAX = { documents: 64, messageLength: 1000 };
 
 /** Holds the latest invalid documents by their first error's message, because servers cache what they have validated. */
@@ -30,37 +32,71 @@ export function noteInvalidDocument(names: readonly string[], error: unknown): v
   invalid.set(keyOf(error), { names, error: { name, message, stack } });
 }
 
-/** Reads one written piece. Pieces are not joined, because servers write an answer at once. */
-export function readGraphqlAnswer(exchange: Exchange, body: string | Buffer): void {
-  const { operations, seesOnlyRoots } = exchange;
+/** True if only the answer can tell how a request of GraphQL has ended. */
+const dependsOnAnswer = ({ needsAnswer, operations, url }: Exchange): boolean =>
+  needsAnswer || (operations === undefined && GRAPHQL_PATH.test(url));
+
+/** Other answers are read only where that is cheap. A subscription is not read, because it may last for days. */
+export function beginGraphqlBody(exchange: Exchange): AnswerBody | null {
+  const encoding = exchange.headerOfAnswer('content-encoding');
+  const isStream = exchange.headerOfAnswer('content-type').startsWith('text/event-stream');
+  if (isStream && !exchange.needsAnswer) return null;
+  if (dependsOnAnswer(exchange)) return new AnswerBody(encoding, ANSWER_BYTES_MAX);
+  return encoding === '' ? new AnswerBody(encoding, SHORT_BYTES) : null;
+}
+
+/** Adds what the answer says to the outcomes of a request that has ended. */
+export function readGraphqlAnswer(exchange: Exchange, body: AnswerBody): void {
+  const { operations, needsAnswer, response } = exchange;
   // An answer can have errors although its execution had none, as when a gateway adds those of its subgraphs.
-  if (!seesOnlyRoots && operations?.some(({ failure, refusal }) => failure ?? refusal)) return;
-  if (body.length > (seesOnlyRoots ? BYTES_MAX.withData : BYTES_MAX.withoutData) || !body.includes('"errors"')) return;
-  const answer = jsonIn(body.toString());
-  if (seesOnlyRoots) for (const entry of [answer].flat()) addNestedErrors(exchange, fieldsOf(entry).errors);
-  else readUnexecuted(exchange, answer);
+  if (!needsAnswer && operations?.some(({ failure, refusal }) => failure ?? refusal)) return;
+  const text = body.isCut ? undefined : body.read();
+  if (text === undefined || !response.writableEnded) exchange.isUnknown = dependsOnAnswer(exchange);
+  if (!text?.includes('"errors"')) return;
+  if (needsAnswer) readParts(exchange, text);
+  else for (const answer of [jsonIn(text)].flat()) readUnexecuted(exchange, answer);
+}
+
+/** An answer is one result, a batch of them, or a stream with one part in each line, as for `@defer`. */
+function readParts(exchange: Exchange, text: string): void {
+  const parts = jsonIn(text) ?? Array.from(text.matchAll(/^(?:data: ?)?(\{.*)$/gm), ([, line = '']) => jsonIn(line));
+  for (const { errors, incremental, completed } of [parts].flat().map(fieldsOf)) {
+    addNestedErrors(exchange, errors, false);
+    for (const deferred of [incremental, completed].flat()) addNestedErrors(exchange, fieldsOf(deferred).errors, true);
+  }
 }
 
 /** The answer may mask an error. Yoga logs the original in that case, so the logged error of the same field is judged. */
-function addNestedErrors({ operations = [], work }: Exchange, errors: unknown): void {
+function addNestedErrors({ operations = [], work }: Exchange, errors: unknown, isDeferred: boolean): void {
   const rootOf = (error: unknown): unknown => fieldsOf(fieldsOf(error).path)[0];
   for (const error of Array.isArray(errors) ? (errors as unknown[]).slice(0, OPERATIONS_MAX) : []) {
     // Several entries of a batch may use the same alias. The error of a root resolver has been judged where it arose.
     const named = operations.filter(({ keys }) => keys?.includes(String(rootOf(error))));
-    const isJudged =
-      fieldsOf(fieldsOf(error).path).length === 1 && named.some(({ failure, refusal }) => failure ?? refusal);
+    const isOfRoot = fieldsOf(fieldsOf(error).path).length === 1;
+    const isJudged = named.some(({ failure, refusal, isOpen }) => (isOfRoot || !isOpen) && (failure ?? refusal));
     const [operation] = named;
     if (operation === undefined || isJudged) continue;
     const logged = work.errors?.find((met) => rootOf(met.error) === rootOf(error));
-    const { message, extensions = {} } = fieldsOf(error);
-    addOutcome(operation, judgeError(logged?.error ?? { name: 'GraphQLError', message, extensions }, work, true));
+    const { message, extensions } = fieldsOf(error);
+    // Yoga does not mask a deferred error, so without a code it may be a bug as well as a refusal.
+    if (isDeferred && logged === undefined && extensions === undefined) operation.isUnknown = true;
+    else
+      addOutcome(
+        operation,
+        judgeError(logged?.error ?? { name: 'GraphQLError', message, extensions: extensions ?? {} }, work, true),
+      );
   }
 }
 
 function readUnexecuted(exchange: Exchange, answer: unknown): void {
   const { errors, data } = fieldsOf(answer);
   const hasData = Object.entries(fieldsOf(data)).some(([name, value]) => value !== null && name !== '__typename');
-  if (!Array.isArray(errors) || hasData) return;
+  if (!Array.isArray(errors)) return;
+  if (hasData) {
+    // No hook has seen these errors, and servers give a deliberate error the same code as a bug.
+    exchange.isUnknown ||= errors.some((error) => Array.isArray(fieldsOf(error).path) && isServerFault(error));
+    return;
+  }
   const document = invalid.get(keyOf(errors[0]));
   const outcome: Outcome = document ? { refusal: refusalWith(undefined, document.error) } : judgeAnswer(errors);
   if (document?.names.length) exchange.operations = document.names.map((name) => ({ name, isOpen: false, ...outcome }));

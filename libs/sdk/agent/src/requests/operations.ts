@@ -2,19 +2,20 @@
  * Counts the operations inside a request, such as the root fields of GraphQL and the procedures of tRPC. They are
  * counted instead of the request, whose route is shared by all of them, and whose status may hide their errors.
  */
-import type { Failure, RouteTable, Statuses, Totals } from '@muster/counting';
-import { safely } from '../hooks/guards.js';
-import { countFailure, countSuccess } from '../observe/count-work.js';
+import { copyText, type Failure, type RouteTable, type Statuses, type Totals } from '@muster/counting';
+import { fieldsOf, safely } from '../hooks/guards.js';
+import { countFailure, countSuccess, countUnknown } from '../observe/count-work.js';
 import type { Refusal } from '../observe/faults.js';
 import { noteThrown } from '../observe/handled-errors.js';
 import { thrownFailure } from '../observe/tasks.js';
 import type { Work } from '../observe/work.js';
 import { PlainErrors } from './plain-errors.js';
 
-/** An operation has ended well if it has neither a failure nor a refusal. */
+/** An operation has ended well if it has none of these. A failure overrules a refusal, and both overrule `isUnknown`. */
 export interface Outcome {
   failure?: Failure | undefined;
   refusal?: Refusal | undefined;
+  isUnknown?: boolean;
 }
 
 export interface Operation extends Outcome {
@@ -27,6 +28,7 @@ export interface Operation extends Outcome {
 
 /** Further operations of one request are not counted, so that a huge batch costs little and weighs little. */
 export const OPERATIONS_MAX = 64;
+const KIND_LENGTH_MAX = 400;
 
 const isWell = ({ failure, refusal }: Outcome): boolean => failure === undefined && refusal === undefined;
 
@@ -34,6 +36,13 @@ const isWell = ({ failure, refusal }: Outcome): boolean => failure === undefined
 export function addOutcome(operation: Operation, { failure, refusal }: Outcome): void {
   operation.failure ??= failure;
   operation.refusal ??= refusal;
+}
+
+/** Errors are told apart by the two frames in which they were made, because their messages may hold varying data. */
+function kindOfError(error: unknown): string {
+  const { stack, message } = fieldsOf(error);
+  const frames = /\n {4}at .*(?:\n.*)?/.exec(String(stack))?.[0];
+  return copyText((frames ?? String(message).replaceAll(/\d+/g, '')).slice(0, KIND_LENGTH_MAX));
 }
 
 export class OperationCounter {
@@ -58,11 +67,13 @@ export class OperationCounter {
     const firstOfWell = operations.every(isWell) ? operations[0] : undefined;
     for (const operation of operations) {
       const { name, refusal } = operation;
-      const failure = operation.failure ?? this.judgeUnfailed(operation);
+      const failure = operation.failure ?? this.judgeUnfailed(operation, work.client, nowMs);
+      const isUnknown = failure === undefined && refusal === undefined && operation.isUnknown;
       work.errors = operation === firstOfWell || !isWell(operation) ? errors?.slice() : undefined;
       work.isTimed = isTimed;
-      this.totals.observe(failure === undefined ? 'succeeded' : 'failed');
+      this.totals.observe(failure ? 'failed' : isUnknown ? 'unknown' : 'succeeded');
       if (failure !== undefined) countFailure(this.routes, name, nowMs, work, failure);
+      else if (isUnknown) countUnknown(this.routes, name, nowMs, work);
       else {
         if (refusal === undefined) this.routes.answered(name, nowMs - work.startedMs, work);
         else this.statuses.add(refusal.status);
@@ -88,9 +99,12 @@ export class OperationCounter {
   }
 
   /** Returns a failure if the operation's plain error shows that it is broken. */
-  private judgeUnfailed({ name, refusal }: Operation): Failure | undefined {
-    if (refusal === undefined) this.plainErrors.noteAnswer(name);
-    return refusal?.isPlain && this.plainErrors.noteError(name) ? thrownFailure(refusal.error) : undefined;
+  private judgeUnfailed(operation: Operation, client: number | undefined, atMs: number): Failure | undefined {
+    const { name, refusal, isUnknown } = operation;
+    if (refusal === undefined && !isUnknown) this.plainErrors.noteAnswer(name, client);
+    if (!refusal?.isPlain) return undefined;
+    const kind = safely(() => kindOfError(refusal.error)) ?? '';
+    return this.plainErrors.noteError(name, { kind, client, atMs }) ? thrownFailure(refusal.error) : undefined;
   }
 
   private readonly countUnclaimed = (): void => {

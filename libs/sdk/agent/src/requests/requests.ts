@@ -18,7 +18,7 @@ import { isEnabled } from '../hooks/disabled.js';
 import { allowOneMoreListener, onChannel, safely, type Undo } from '../hooks/guards.js';
 import { Call } from '../observe/call.js';
 import { enter, hasContext } from '../observe/context.js';
-import { countFailure, countSuccess } from '../observe/count-work.js';
+import { countFailure, countSuccess, countUnknown } from '../observe/count-work.js';
 import { classOf } from '../observe/failure.js';
 import { noteThrown } from '../observe/handled-errors.js';
 import { createCounter } from '../observe/process-counter.js';
@@ -30,7 +30,7 @@ import { Work } from '../observe/work.js';
 import { observeAnswers } from './answers.js';
 import { findClient } from './clients.js';
 import { currentNameOf, Exchange, exchanges, followBody, PROMPT_MS, routeOf, unroutedNameOf } from './exchange.js';
-import { mayBeGraphql } from './graphql.js';
+import { mayBeGraphql, readGraphqlAnswer } from './graphql.js';
 import { isIdentityQuestion } from './identity-answer.js';
 import { authorityIn, claims, InboundNames } from './inbound.js';
 import { OperationCounter } from './operations.js';
@@ -252,23 +252,27 @@ export class Requests {
     const nowMs = this.nowMs();
     const route = (exchange.work.name = routeOf(exchange));
     if (exchange.work.startedMs < nowMs - PROMPT_MS && isTransferOrPoll(exchange)) exchange.work.isTimed = false;
+    const { graphqlBody } = exchange;
+    if (graphqlBody) safely(() => readGraphqlAnswer(exchange, graphqlBody));
     const failure = this.failureOf(exchange, nowMs - exchange.work.startedMs);
     if (failure === undefined && writableEnded && statusCode < 400)
       this.routes.answered(route, nowMs - exchange.work.startedMs, exchange.work);
     if (isCounted || (failure === undefined && !headersSent)) return;
     if (this.countOperations(exchange, route, failure)) return;
-    if (failure === undefined) this.succeeded(exchange, route, nowMs);
-    else this.failed(exchange, nowMs, failure);
+    if (failure !== undefined) this.failed(exchange, nowMs, failure);
+    else if (hasUnknownOutcome(exchange)) this.unknown(exchange, route, nowMs);
+    else this.succeeded(exchange, route, nowMs);
   }
 
   /** Counts the operations of a request in its place. Returns false if it has none, or has failed apart from them. */
   private countOperations(exchange: Exchange, route: string, failure: Failure | undefined): boolean {
-    const { trpc, work, seesOnlyRoots } = exchange;
+    const { trpc, work, needsAnswer } = exchange;
     const all = exchange.operations ?? trpc?.listOperations(route);
     if (all === undefined) return false;
-    const ended = seesOnlyRoots ? all : all.filter(({ isOpen }) => !isOpen);
+    const ended = needsAnswer ? all : all.filter(({ isOpen }) => !isOpen);
     if (ended.length === 0 || (failure !== undefined && ended.every((operation) => !operation.failure))) return false;
     if (ended.some(({ refusal }) => refusal && LOGIN_REFUSED.has(refusal.status))) excuseRefusals(work);
+    if (exchange.isUnknown) for (const operation of ended) operation.isUnknown = true;
     this.operations.count(ended, work);
     // The request has reached its operations, so it ends the streak of those that have failed under the shared route.
     if (ended.every(({ name }) => name !== route)) this.routes.endStreak(route, this.nowMs());
@@ -290,6 +294,11 @@ export class Requests {
       this.routes.unmatched(work, nowMs);
     }
     this.endUnroutedStreak(exchange, route, nowMs);
+  }
+
+  private unknown({ work }: Exchange, route: string, nowMs: number): void {
+    this.totals.observe('unknown');
+    countUnknown(this.routes, route, nowMs, work);
   }
 
   /** Requests that fail in middleware are counted under another name. One that passes that middleware ends their streak. */
@@ -323,7 +332,8 @@ export class Requests {
       };
     if (response.writableEnded) return exchange.failure;
     const reason = error ?? response.errored ?? undefined;
-    if (isBrokenOff(exchange)) return { class: thrownClassOf(reason) ?? 'other', code: 'broken', error: reason };
+    if (isBrokenOff(exchange, reason))
+      return { class: thrownClassOf(reason) ?? 'other', code: 'broken', error: reason };
     return isOwed(exchange) && this.routes.isAbandoned(currentNameOf(exchange), waitedMs)
       ? { class: 'timeout', code: 'abandoned' }
       : undefined;
@@ -346,9 +356,19 @@ const isFault = (status: number): boolean => status >= 500 && status <= 599;
 const isOwed = ({ request, response, url }: Exchange): boolean =>
   !response.headersSent && (request.complete || request.method === 'GET') && !isMeantToWait(url, request.headers);
 
-/** True if the server closed the connection before the end of its answer. HTTP/2 does not say which side did that. */
-function isBrokenOff({ request, response, url }: Exchange): boolean {
-  if (request.httpVersionMajor > 1 || !request.complete || isMeantToWait(url, request.headers)) return false;
+/**
+ * True if the server closed the connection before the end of its answer. A stream may end that way on purpose, so it
+ * needs an error as the `reason`. HTTP/2 does not say which side has closed.
+ */
+function isBrokenOff({ request, response, url }: Exchange, reason: unknown): boolean {
+  if (request.httpVersionMajor > 1 || !request.complete) return false;
+  if (reason === undefined && isMeantToWait(url, request.headers)) return false;
   const { readableEnded, errored } = request.socket;
   return !readableEnded && (errored === null || errored === response.errored);
+}
+
+/** A good status is no sign if the body may hide an error, or if either side may have cut an answer of HTTP/2 short. */
+function hasUnknownOutcome({ isUnknown, refusal, request, response, url }: Exchange): boolean {
+  if (response.statusCode >= 300 || refusal !== undefined) return false;
+  return isUnknown || (request.httpVersionMajor > 1 && !response.writableEnded && !isMeantToWait(url, request.headers));
 }

@@ -108,7 +108,9 @@ export class Consumers {
       // its rethrown rejection stays unhandled.
       if (consumer.isAsync && result instanceof Promise)
         return result.then((value) => (finishStep(delivery), value), fail);
-      if (result instanceof Promise && !isFollowed) task.drop();
+      // Without an acknowledgement to wait for, nothing shows how any other promise ends.
+      if (result instanceof Promise && delivery.stepCount === 1 && (!isFollowed || this.acknowledgesBatches))
+        task.unknown();
       else finishStep(delivery);
       return result;
     } catch (error) {

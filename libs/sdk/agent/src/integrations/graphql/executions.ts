@@ -43,12 +43,21 @@ export function beginExecution(execution: Execution, contextValue: unknown, mask
   const end = (result: unknown): void => {
     const ran = addErrors(operations, result, work, masksErrors);
     for (const operation of operations) operation.isOpen = false;
+    // The errors of deferred parts arise after the execution has returned, so only the answer shows them.
+    if (isIncremental(result) && exchange !== undefined) exchange.needsAnswer = true;
+    else if (isIncremental(result)) for (const operation of operations) operation.isUnknown = true;
     if (exchange === undefined) counter.offer(ran, work);
     else if (ran.length < operations.length)
       exchange.operations = exchange.operations?.filter((known) => ran.includes(known) || !operations.includes(known));
   };
-  return { succeeded: end, failed: (error) => end({ errors: [error], data: null }) };
+  const failed = (error: unknown): void => {
+    // A server aborts an execution when its client has left, so the request decides whether that was a failure.
+    if (fieldsOf(error).name !== 'AbortedGraphQLExecutionError') end({ errors: [error], data: null });
+  };
+  return { succeeded: end, failed };
 }
+
+const isIncremental = (result: unknown): boolean => 'subsequentResults' in fieldsOf(result);
 
 /** Returns the fields that have an outcome. A field has none if it was skipped, or if another's error has erased its value. */
 function addErrors(operations: Operation[], result: unknown, work: Work, masksErrors: boolean): Operation[] {
@@ -65,7 +74,7 @@ function addErrors(operations: Operation[], result: unknown, work: Work, masksEr
     for (const operation of hit) addOutcome(operation, outcome ?? { failure: thrownFailure(error) });
   }
   // Grafast may return its data as text, and a deferred result has none yet.
-  if (typeof data !== 'object') return operations;
+  if (typeof data !== 'object' || isIncremental(result)) return operations;
   return operations.filter(
     ({ keys, failure, refusal }) => failure ?? refusal ?? (data && keys?.some((key) => key in data)),
   );

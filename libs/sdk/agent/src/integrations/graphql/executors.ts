@@ -90,9 +90,20 @@ export function observeGraphqlChannels(): void {
     if ('error' in traced) runs.get(traced)?.failed(traced.error);
     else if ('result' in traced) runs.get(traced)?.succeeded(traced.result);
   };
-  onChannel('tracing:graphql:execute:start', (traced: Traced) => runs.set(traced, beginExecution(traced, undefined)));
-  onChannel('tracing:graphql:execute:end', end);
-  onChannel('tracing:graphql:execute:asyncEnd', end);
+  // `execute` runs the root selection set at once, which is then the same execution. Apollo Server 6 runs only that set.
+  let awaitsRoot = false;
+  const begin = (traced: Traced): void => void runs.set(traced, beginExecution(traced, undefined));
+  onChannel('tracing:graphql:execute:start', (traced: Traced) => {
+    awaitsRoot = true;
+    begin(traced);
+  });
+  onChannel('tracing:graphql:execute:end', () => (awaitsRoot = false));
+  onChannel('tracing:graphql:execute:rootSelectionSet:start', (traced: Traced) => {
+    if (awaitsRoot) awaitsRoot = false;
+    else begin(traced);
+  });
+  for (const step of ['execute', 'execute:rootSelectionSet'])
+    for (const event of ['end', 'asyncEnd']) onChannel(`tracing:graphql:${step}:${event}`, end);
   onChannel('tracing:graphql:validate:end', ({ schema, document, result }: Traced) =>
     noteValidation(schema, document, result),
   );

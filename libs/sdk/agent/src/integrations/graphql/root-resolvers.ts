@@ -44,7 +44,7 @@ function beginField(root: string, contextValue: unknown, info: Info): ((error: u
   if (path.prev !== undefined || executedSchemas.has(schema) || OperationCounter.current === null) return undefined;
   const exchange = findExchange(contextValue);
   if (!exchange?.mayBeGraphql || (exchange.schema ??= schema) !== schema) return undefined;
-  exchange.seesOnlyRoots = true;
+  exchange.needsAnswer = true;
   const [operations, name] = [(exchange.operations ??= []), nameField(root, fieldNodes[0], schema)];
   const known = operations.find((other) => other.name === name && contextValues.get(other) === contextValue);
   if (known === undefined && operations.length >= OPERATIONS_MAX) return undefined;

@@ -48,6 +48,7 @@ export const trpc: Row[] = [
       serve((request, response) => {
         request.headers['trpc-accept'] = 'application/jsonl';
         if (request.url.endsWith('gzip')) {
+          response.setHeader('content-encoding', 'gzip');
           const pieces = [], { end } = response;
           response.write = (piece) => pieces.push(Buffer.from(piece)) > 0;
           response.end = () => end.call(response, require('node:zlib').gzipSync(Buffer.concat(pieces)));
