@@ -47,7 +47,7 @@ function readingOf(name: string, value: number, vitals: MemberStatusView['vitals
     case 'errors':
       if (vitals.errorRate > 0) return `${formatShare(vitals.errorRate)} fail`;
       // The term also counts earlier errors, and those that only gateways see.
-      return value < ERRORS_WELL_FROM ? '' : 'none';
+      return value < ERRORS_WELL_FROM ? '' : 'none seen';
     case 'checks': {
       const bad = vitals.checks.filter(({ ok }) => !ok).length;
       return vitals.checks.length === 0 ? 'none' : bad === 0 ? 'all pass' : `${bad} of ${vitals.checks.length} fail`;

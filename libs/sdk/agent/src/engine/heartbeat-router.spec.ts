@@ -104,15 +104,17 @@ test('results that come too late for their heartbeat are sent once with the next
   ]);
 });
 
-test('the hurt clients of a late heartbeat are sent once, beside those of the next heartbeat', async () => {
+test('the hurt clients and the histograms of a late heartbeat are sent once, beside those of the next heartbeat', async () => {
   const { router, carried } = routerWith({ intervalMs: 20 });
   for (const seq of [1, 2, 3, 4]) {
     router.hand(beat(seq), 0);
     if (seq <= 2) await until('it is carried', () => carried.length === seq);
     const hurt = [{ of: 'GET /', outcome: 'failed', n: seq, sketch: 'AB' }];
-    router.confirmed(seq, 'there is no bus', { ...facts, results: { count: seq, failed: 0, hurt } });
+    const durations = [{ of: `GET /${seq}`, ms: seq, from: 0, n: '1' }];
+    router.confirmed(seq, 'there is no bus', { ...facts, results: { count: seq, failed: 0, hurt, durations } });
   }
   expect(carried.map(({ results }) => results?.hurt?.map(({ n }) => n))).toEqual([undefined, [1], [2, 3], [4]]);
+  expect(carried.map(({ results }) => results?.durations?.map(({ ms }) => ms))).toEqual([undefined, [1], [2, 3], [4]]);
 });
 
 test('the router does not wait for a stalled main loop, and queues at most three heartbeats for it', () => {

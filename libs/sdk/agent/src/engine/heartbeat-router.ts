@@ -29,7 +29,8 @@ const CONFIRM_MS_MIN = 50;
 const CONFIRM_MS_MAX = 2000;
 /** A direct lane that has been idle for this long is tested with a heartbeat. */
 const LANE_CHECK_MS = 5000;
-/** The limit is repeated here, because loading the contracts would cost the engine's thread memory. */
+/** The limits are repeated here, because loading the contracts would cost the engine's thread memory. */
+const HISTOGRAMS_MAX: typeof Contracts.HISTOGRAMS_MAX = 32;
 const HURT_CLIENTS_MAX: typeof Contracts.HURT_CLIENTS_MAX = 8;
 
 interface Unconfirmed {
@@ -139,19 +140,20 @@ export class HeartbeatRouter {
   private withMissed(beat: Beat): Beat {
     const missed = this.missed?.seq === beat.seq - 1 ? this.missed.results : undefined;
     if (missed === undefined) return beat;
-    const { usage, durations, peers, operations, errors, flows, assignments } = missed;
+    const { usage, peers, operations, errors, flows, assignments } = missed;
+    const durations = [...(missed.durations ?? []), ...(beat.results?.durations ?? [])].slice(-HISTOGRAMS_MAX);
     const hurt = [...(missed.hurt ?? []), ...(beat.results?.hurt ?? [])].slice(0, HURT_CLIENTS_MAX);
     return {
       ...beat,
       results: {
         ...(usage && { usage }),
-        ...(durations && { durations }),
         ...(peers && { peers }),
         ...(operations && { operations }),
         ...(errors && { errors }),
         ...(flows && { flows }),
         ...(assignments && { assignments }),
         ...(beat.results ?? missed),
+        ...(durations.length > 0 && { durations }),
         ...(hurt.length > 0 && { hurt }),
       },
     };
