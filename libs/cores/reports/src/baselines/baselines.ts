@@ -72,14 +72,10 @@ export type BaselinesView = Pick<
  * An increment holds the requests, messages, jobs or calls that a process has added to one of its histograms since it
  * last sent that histogram.
  */
-export interface Increment {
+export interface Increment extends Omit<Ended, 'count'> {
   readonly name: string;
   readonly isTarget: boolean;
   readonly totals: Totals;
-  readonly failed: number;
-  readonly unknown: number;
-  readonly redirected: number;
-  readonly refused: number;
   readonly untimed: number;
 }
 
