@@ -1,6 +1,8 @@
 /** Counts the requests, messages and operations that the application finished, and how many of them failed. */
 import type { Results } from '@muster/contracts';
-import type { WorkOutcome } from '../work/outcome.js';
+
+/** Names the three cases of `WorkOutcome`. */
+type Ending = 'succeeded' | 'failed' | 'unknown';
 
 export class Totals {
   private count = 0;
@@ -19,7 +21,7 @@ export class Totals {
   }
 
   /** Counts a request or message that the shell has observed. */
-  observe(outcome: WorkOutcome['is'], status?: number): void {
+  observe(outcome: Ending, status?: number): void {
     if (!this.isCountedByHand) this.record(outcome, status);
   }
 
@@ -44,7 +46,7 @@ export class Totals {
     return this.before.count === 0 ? undefined : this.before;
   }
 
-  private record(outcome: WorkOutcome['is'], status: number | undefined): void {
+  private record(outcome: Ending, status: number | undefined): void {
     this.count += 1;
     if (outcome === 'unknown') this.unknownCount += 1;
     if (outcome !== 'failed') return;

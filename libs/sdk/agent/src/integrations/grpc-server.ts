@@ -9,8 +9,8 @@ import { isEnabled } from '../hooks/disabled.js';
 import { allowOneMoreListener, before, type Fields, fieldsOf, type Method, safely } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { privateSlot } from '../hooks/private-slot.js';
-import { failReply } from '../nest/replies.js';
 import { originOf } from '../observe/origins.js';
+import { failReply } from '../observe/replies.js';
 import { type Task, type TaskRule, Tasks } from '../observe/tasks.js';
 import { findGrpcClient } from '../requests/clients.js';
 

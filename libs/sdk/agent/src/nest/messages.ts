@@ -11,12 +11,13 @@ import { after, fieldsOf, safely } from '../hooks/guards.js';
 import { tasksOf } from '../instrumentation.js';
 import { destinationOf, type Observer, type Stream, type StreamClass } from '../integrations/nest-microservices.js';
 import { hasContext, startingWork } from '../observe/context.js';
+import { afterReplies, noteReply } from '../observe/replies.js';
 import { noteSubscription } from '../observe/subscriptions.js';
 import type { Task, TaskRule } from '../observe/tasks.js';
 import { noteCounted } from '../observe/uncounted.js';
 import { findGrpcClient, findSocketClient } from '../requests/clients.js';
 import { refusalIn } from './error-replies.js';
-import { afterReplies, noteReply, observeSocketIoReplies } from './replies.js';
+import { observeSocketIoReplies } from './replies.js';
 
 type Handler = (this: object, ...args: unknown[]) => unknown;
 /** Returns the agent that is to count a message. */

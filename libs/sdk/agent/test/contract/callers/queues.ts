@@ -3,14 +3,14 @@ import { type Ending, FAILED, type Subject, SUCCEEDED } from './subject.js';
 
 const RETRIED: Ending = { ...FAILED, isRetried: true };
 const jobs = { result: SUCCEEDED, thrown: FAILED, unencodable: FAILED, sandboxed: FAILED, stalled: FAILED };
-const PROCESSORS = `import { spawn } from 'node:child_process'; import { writeFileSync } from 'node:fs';
+const PROCESSORS = `import { execFile } from 'node:child_process'; import { writeFileSync } from 'node:fs';
   const processors = { result: async () => 'tea', thrown: async () => bug(), unencodable: async () => UNENCODABLE,
     sandboxed: process.cwd() + '/sandboxed.cjs' };
   writeFileSync(processors.sandboxed, "module.exports = () => process.kill(process.pid, 'SIGKILL');");
   // Another worker, without the agent, takes the jobs of the queue \`stalled\` and is killed.
-  const afterKilledWorker = (source) => once(spawn(process.execPath, ['-e', \`let count = 0;
+  const afterKilledWorker = (source) => once(execFile(process.execPath, ['-e', \`let count = 0;
     const take = () => new Promise(() => ++count === \${TIMES} && process.kill(process.pid, 'SIGKILL')); \${source}\`],
-    { env: { BROKER, UNIQUE }, stdio: 'inherit' }), 'exit');`;
+    { env: { BROKER, UNIQUE } }), 'exit');`;
 
 const BULLMQ = `const options = { connection: { url: process.env.BROKER }, prefix: process.env.UNIQUE,
   concurrency: 3, lockDuration: 5000, stalledInterval: 1000, maxStalledCount: 0 };`;
