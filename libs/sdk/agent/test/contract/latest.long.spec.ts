@@ -163,7 +163,7 @@ test.each(Object.entries(DRIVERS))('the calls of the latest %s are counted', (ho
     const row = ROWS.find((one) => one.title === `the newest ${title}`)!;
     const server = await SERVERS[row.scheme]();
     try {
-      const main = `(await load('node:http')).createServer().listen(0, '127.0.0.1'); setInterval(() => act('work'), 200);`;
+      const main = `await act('work'); (await load('node:http')).createServer().listen(0, '127.0.0.1'); setInterval(() => act('work'), 200);`;
       const files = filesOf(row, main);
       const program = await start({ files, env: { SERVER: server.url } });
       await program.joined();
