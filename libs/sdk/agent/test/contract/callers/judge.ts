@@ -102,6 +102,9 @@ export async function expectCountsOfCaller(start: Start, subject: Subject, broke
 
   // A killed process takes its counts with it, so it must not have reported any outcome of the work in its hands.
   const countAll = (): number | undefined => server.coordinator.beats.at(-1)?.results?.count;
+  // The totals may come one heartbeat after the histograms.
+  const { length } = server.coordinator.beats;
+  await server.beat(() => server.coordinator.beats.length > length + 1);
   const countBefore = countAll();
   expect(await call(start, subject, env, ['killed'])).toEqual({ killed: { failed: TIMES } });
   expect([await server.ended(), countAll(), countedAs(server, 'killed')]).toEqual(['SIGKILL', countBefore, {}]);
