@@ -242,6 +242,15 @@ test.each([
 });
 
 test.each([
+  ['opentelemetry.instrumentation.flask', 'failed'],
+  ['opentelemetry.instrumentation.fastapi', 'unknown'],
+  ['shop.tracing', 'succeeded'],
+])('a request of %s that ends without a status and without an error counts as %s', (scope, outcome) => {
+  const attributes = { 'http.method': 'GET', 'http.route': '/orders' };
+  expect([outcomeOf({ scope, attributes }), outcomeOf(request(200, { scope }))]).toEqual([outcome, 'succeeded']);
+});
+
+test.each([
   ['has let an exception pass', 0, 'opentelemetry/instrumentation/grpc/_server.py', 5, 'failed'],
   ['has let one pass in asyncio', 0, 'opentelemetry/instrumentation/grpc/_aio_server.py', 5, 'failed'],
   ['has caught and recorded one', 0, 'app/prices.py', 5, 'succeeded'],

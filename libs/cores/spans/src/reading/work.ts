@@ -36,6 +36,10 @@ const OWN_CHECK = 'muster-check';
 /** Only this library has its route in the name of the span. Others may put the raw path there. */
 const ROUTE_IS_IN_NAME = /\/otelhttp$/;
 const PYTHON_INTERCEPTOR = /opentelemetry[\\/]instrumentation[\\/]grpc[\\/]_(?:aio_)?server\.py/;
+/** Under WSGI every answer has a status, so a span without one shows a handler that was ended, as at gunicorn's time limit. */
+const OF_WSGI = /^opentelemetry\.instrumentation\.(?:django|falcon|flask|pyramid|wsgi)\b/;
+/** These instrumentations record the status of every answer. Without one, the caller has left or the handler was ended. */
+const RECORDS_STATUS = /^(?:opentelemetry\.instrumentation\.|io\.opentelemetry\.|go\.opentelemetry\.io\/)/;
 const DJANGO = 'opentelemetry.instrumentation.django';
 
 /** Django makes an internal span of a request if another span is open, such as that of WSGI or of an earlier request. */
@@ -75,7 +79,8 @@ function readRequest(span: Span, error: SpanError | undefined, routes: GoRoutes)
   } as const;
   if (status !== undefined && status >= 500)
     return { ...work, outcome: failedWith(String(status), classOfStatus(status)) };
-  if (hasSoundStatus(span, status, error)) return { ...work, outcome: { is: 'succeeded' } };
+  const isUnknown = status === undefined && RECORDS_STATUS.test(span.scope);
+  if (hasSoundStatus(span, status, error)) return { ...work, outcome: { is: isUnknown ? 'unknown' : 'succeeded' } };
   return { ...work, outcome: failedWith(error === undefined ? 'unanswered' : undefined) };
 }
 
@@ -83,7 +88,7 @@ function readRequest(span: Span, error: SpanError | undefined, routes: GoRoutes)
 function hasSoundStatus(span: Span, status: number | undefined, error: SpanError | undefined): boolean {
   const { events, hasError, scope } = span;
   const exception = events.findLast(({ name }) => name === 'exception')?.attributes;
-  if (status === undefined) return !hasError && exception === undefined && !wasLeftOpen(span);
+  if (status === undefined) return !hasError && exception === undefined && !OF_WSGI.test(scope);
   if (status !== 200 || exception === undefined) return true;
   const isPanic = ROUTE_IS_IN_NAME.test(scope) && error?.class === 'bug';
   return !hasError && !isPanic && String(exception.get('exception.escaped')).toLowerCase() !== 'true';
