@@ -10,7 +10,7 @@ const OUT_MS_MAX = 10_000;
 const PROGRAM = `let status = 200;
 require('node:http').createServer(({ url }, response) => {
   if (url.startsWith('/status/')) return response.end(String((status = Number(url.slice(8)))));
-  if (url === '/options') return response.end(JSON.stringify(process.env.NODE_OPTIONS));
+  if (url.startsWith('/options')) return response.end(JSON.stringify(process.env.NODE_OPTIONS));
   if (url.startsWith('/fill')) return response.end('{}', () => setTimeout(() => Buffer.alloc(2 ** 30, 1), 100));
   response.writeHead(status).end('{}');
 }).listen(${PORT});
@@ -51,7 +51,7 @@ export const outlier = (installation: Installation, image: string): Promise<Harm
     const options = await namespace.read<string>(pods[0] ?? '', PORT, '/options');
     assert.match(
       options,
-      /^--enable-source-maps .*--require \/muster\/register\.cjs$/,
+      /^--disable-warning=\S+ --require \/muster\/register\.cjs$/,
       "the image's NODE_OPTIONS are lost",
     );
     const one = await callWhileFailing(installation, PLAIN.outlier, pods.slice(0, 1));
