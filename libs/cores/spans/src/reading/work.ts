@@ -71,17 +71,19 @@ function readRequest(span: Span, error: SpanError | undefined, routes: GoRoutes)
   if (isProbe || status === SWITCHING_PROTOCOLS) return undefined;
 
   const pattern = route ?? findRouteOfGo(span, url?.split('?')[0] ?? '', status, routes);
-  const work = {
+  return {
     name: nameRoute(method, pattern),
     kind: 'request',
     status: status ?? 200,
     isOpenEnded: isWaitingUrl(url ?? ''),
-  } as const;
-  if (status !== undefined && status >= 500)
-    return { ...work, outcome: failedWith(String(status), classOfStatus(status)) };
-  const isUnknown = status === undefined && RECORDS_STATUS.test(span.scope);
-  if (hasSoundStatus(span, status, error)) return { ...work, outcome: { is: isUnknown ? 'unknown' : 'succeeded' } };
-  return { ...work, outcome: failedWith(error === undefined ? 'unanswered' : undefined) };
+    outcome: readOutcome(span, status, error),
+  };
+}
+
+function readOutcome(span: Span, status: number | undefined, error: SpanError | undefined): SpanOutcome {
+  if (status !== undefined && status >= 500) return failedWith(String(status), classOfStatus(status));
+  if (!hasSoundStatus(span, status, error)) return failedWith(error === undefined ? 'unanswered' : undefined);
+  return { is: status === undefined && RECORDS_STATUS.test(span.scope) ? 'unknown' : 'succeeded' };
 }
 
 /** Several libraries leave the default of 200 on the span of a handler that has thrown or panicked. */
