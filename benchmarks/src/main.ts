@@ -8,6 +8,8 @@ import { CASE_KEYS } from './detection/plan.js';
 import type { CostOptions } from './gateway/cost.js';
 import type { GroupOptions } from './gateway/group.js';
 import type { GossipOptions } from './gossip/gossip.js';
+import type { GrpcOptions } from './grpc/grpc.js';
+import { FAULTS } from './grpc/service.js';
 import { addHeadlineBenchmark } from './headline/commands.js';
 import type { LeasesOptions } from './leases/leases.js';
 import { addOtherProgramBenchmarks } from './other-programs/commands.js';
@@ -240,6 +242,17 @@ program
   .option('--json', 'machine-readable')
   .action(async ({ json, ...options }: { json: boolean; seconds?: number; only: string }) =>
     print(await (await import('./gateway/gray.js')).gray(options), json),
+  );
+
+program
+  .command('grpc')
+  .description('gRPC calls under faults and a deploy, and for each CPU second; HAProxy and nginx beside')
+  .option('--only <parts>', 'some of them, with commas between', someOf([...FAULTS, 'deploy', 'cost']), [])
+  .option('--calls <n>', 'to each side during a fault', count, 3000)
+  .option('--rounds <n>', 'turns of each proxy', count, 10)
+  .option('--json', 'machine-readable')
+  .action(async (options: GrpcOptions & { json?: boolean }) =>
+    print(await (await import('./grpc/grpc.js')).grpc(options), options.json),
   );
 
 program

@@ -8,13 +8,13 @@
 import type { ServiceStatus } from '@muster/contracts';
 import { SERVER_WAIT_MS as WAIT_MS } from '@muster/test-cluster';
 import { eventually } from '@muster/testing';
-import { Callers, ROUTED_WAYS, type Way, WAYS } from '../testing/twin/callers.js';
+import { Callers, GRPC_WAYS, ROUTED_WAYS, type Way, WAYS } from '../testing/twin/callers.js';
 import { Fleet, type Member, pause } from '../testing/twin/fleet.js';
 import { type Expectation, listAnswering, listBreaches } from '../testing/twin/judge.js';
 
 /** The requests that the twin sends in about three seconds. */
 const A_WHILE = 42;
-const THROUGH_GATEWAY: readonly Way[] = ['gateway', 'sticky', 'split'];
+const THROUGH_GATEWAY: readonly Way[] = ['gateway', 'sticky', 'split', 'grpc-gateway'];
 
 let fleet: Fleet;
 let callers: Callers;
@@ -122,7 +122,7 @@ test('one member refuses what its peers serve, and the router avoids it', async 
   const countFailed = (way: Way): number =>
     periods.get(way)?.results.filter(({ error }) => error !== undefined).length ?? 0;
   expect(listBreaches(periods, { changeCount: 0 })).toEqual([]);
-  expect(ROUTED_WAYS.filter((way) => countFailed(way) > countFailed('twin') / 2)).toEqual([]);
+  expect([...ROUTED_WAYS, ...GRPC_WAYS].filter((way) => countFailed(way) > countFailed('twin') / 2)).toEqual([]);
 });
 
 test("another service gets a dead member's address", async () => {

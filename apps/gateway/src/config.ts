@@ -85,6 +85,12 @@ const gateway = z.strictObject({
     range: '0 to 1000000',
     raising: 'More memory, and two more open files for each.',
   }),
+  streamsPerConnection: z.int().min(1).max(10_000).default(1024).meta({
+    doc: 'Requests and gRPC calls that one HTTP/2 connection may have open. Its caller waits with further ones.',
+    unit: 'count',
+    range: '1 to 10000',
+    raising: 'One caller can hold more streams, and delay other callers for longer.',
+  }),
   streamAfterMs: z.int().min(50).max(3_600_000).default(250).meta({
     doc: 'Time at a member after which a request counts as a stream. Server-sent events count as one at once.',
     unit: 'ms',

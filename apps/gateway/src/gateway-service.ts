@@ -8,6 +8,7 @@ import { DataPath } from './data-path/data-path.js';
 import { describeApi } from './describe-api.js';
 import { gatewayGate } from './gateway-gate.js';
 import { GatewayModule } from './gateway.module.js';
+import { http2Of } from './proxy/proxy-settings.js';
 import { isSheddable } from './sheddable.js';
 import { SignIn } from './sign-in/sign-in.js';
 
@@ -22,6 +23,7 @@ export const gatewayService = (
     if (backendPlace(config) !== null) refuseGatewayLockOut(config);
     return GatewayModule.forRoot(config);
   },
+  http2: http2Of,
   front: (app) => app.get(DataPath).handlers(),
   gate: (app, config, { service, logger }) => {
     const { callers, hasUsers, provider } = app.get(SignIn).options;

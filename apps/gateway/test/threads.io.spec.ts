@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { connect as connectHttp2 } from 'node:http2';
 import { request, type RequestOptions } from 'node:https';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
@@ -82,6 +83,26 @@ beforeAll(async () => {
   await until('the gateway is ready', async () => (await statuses('/health/ready')) === '200,200');
 });
 afterAll(() => world.close());
+
+test('both threads speak HTTP/2 by ALPN, and check its callers as they do others', async () => {
+  const { ca, cert, key } = tls;
+  const askByHttp2 = async (path: string, headers = {}, options: object = { ca, cert, key }): Promise<unknown> => {
+    const session = connectHttp2(gateway.host.httpUrl, options);
+    const [head] = await once(
+      session.request({ ':path': path, 'x-forwarded-for': '127.0.0.2', ...headers }),
+      'response',
+    );
+    session.destroy();
+    return head[':status'];
+  };
+  const inTurn = async (...asked: Parameters<typeof askByHttp2>) =>
+    [await askByHttp2(...asked), await askByHttp2(...asked)].join();
+  expect(await inTurn('/shop', withKey)).toBe('200,200');
+  expect(await inTurn('/shop')).toBe('401,401');
+  expect(await inTurn('/cluster/routes', withKey)).toBe('200,200');
+  expect(await inTurn('/shop', withKey, { ca })).toBe('403,403');
+  expect(await inTurn('/cluster/routes', withKey, { ca })).toBe('403,403');
+});
 
 test('both threads proxy, keep an API key to themselves, and are counted together', async () => {
   let inMainThread = 0;

@@ -41,7 +41,7 @@ backend members
 ${backends.map((host, at) => `  server m${at} ${host}`).join('\n')}
 `;
 
-const nginxHead = (folder: string, connections: number): string => `
+export const nginxHead = (folder: string, connections: number): string => `
 daemon off;
 worker_processes 1;
 worker_rlimit_nofile ${connections};
@@ -81,10 +81,11 @@ export function versionOf(program: string): string | null {
   return status === 0 ? (/\d+\.\d+\.\d+/.exec(stdout + stderr)?.[0] ?? 'unknown') : null;
 }
 
-async function run(
+export async function run(
   program: string,
   config: (port: number, folder: string) => string,
   args: (path: string, port: number) => readonly string[],
+  isUp = async (url: string): Promise<boolean> => (await fetch(`${url}/logs`)).ok,
 ): Promise<RunningPeer> {
   const folder = mkdtempSync(join(tmpdir(), 'muster-peer-'));
   const port = await freePort();
@@ -101,7 +102,7 @@ async function run(
   };
   const url = `http://127.0.0.1:${port}`;
   try {
-    await until(program, 10_000, async () => ((await fetch(`${url}/logs`)).ok ? true : undefined));
+    await until(program, 10_000, async () => ((await isUp(url)) ? true : undefined));
   } catch (error) {
     await stop();
     throw error;

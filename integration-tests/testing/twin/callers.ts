@@ -8,7 +8,9 @@ import { type Fleet, HOSTS, pause } from './fleet.js';
 
 /** These ways choose a member for each request with Muster's router, and may resend it. */
 export const ROUTED_WAYS = ['gateway', 'sticky', 'split', 'fetch', 'axios', 'undici'] as const;
-export const WAYS = [...ROUTED_WAYS, 'nest', 'grpc', 'dns', 'consul', 'haproxy', 'readiness'] as const;
+/** These ways choose a member for each call with Muster's router, and resend none that a member may have begun. */
+export const GRPC_WAYS = ['grpc', 'grpc-gateway'] as const;
+export const WAYS = [...ROUTED_WAYS, 'nest', ...GRPC_WAYS, 'dns', 'consul', 'haproxy', 'readiness'] as const;
 export type Way = (typeof WAYS)[number] | 'twin';
 
 export interface Result {

@@ -72,8 +72,14 @@ export class Fleet {
         ...options,
       })),
     );
+    const ofGrpc = ['shop', 'stock'].map((service) => ({
+      prefix: `/twin.${service}`,
+      service,
+      allow: 'anyone',
+      grpc: true,
+    }));
     const routesFile = join(this.server.home, 'routes.yaml');
-    writeFileSync(routesFile, JSON.stringify({ routes }));
+    writeFileSync(routesFile, JSON.stringify({ routes: [...routes, ...ofGrpc] }));
     this.muster = await this.server.startOpen({
       MUSTER_GATEWAY_ROUTES_FILE: routesFile,
       MUSTER_ACCOUNTS_PROXIES: '127.0.0.1',

@@ -3,7 +3,7 @@
  * and resolves with the text of a good answer.
  */
 import { Resolver } from 'node:dns/promises';
-import { WHO } from './who.mjs';
+import { whoOf } from './who.mjs';
 
 export const DEADLINE_MS = 10_000;
 const POLL_MS = 250;
@@ -60,6 +60,25 @@ const throughGateway =
       get(`${url}/${prefix}-${service}${path}`, { 'x-forwarded-for': `10.1.0.${count++ % 200}` });
   };
 
+function byGrpc(grpc, targetOf) {
+  // A short back-off lets the channel return as soon as a restarted gateway does.
+  const options = {
+    'grpc.enable_http_proxy': 0,
+    'grpc.initial_reconnect_backoff_ms': 100,
+    'grpc.max_reconnect_backoff_ms': 100,
+  };
+  const clientOf = perService((service) => {
+    const Client = grpc.makeGenericClientConstructor({ who: whoOf(service) });
+    return new Client(targetOf(service), grpc.credentials.createInsecure(), options);
+  });
+  return (service) =>
+    new Promise((resolve, reject) =>
+      clientOf(service).who('who?', { deadline: Date.now() + DEADLINE_MS }, (error, text) =>
+        error ? reject(error) : resolve(text),
+      ),
+    );
+}
+
 export const WAYS = {
   twin: (_, running) => inTurn((service) => running(service)),
   gateway: throughGateway('plain'),
@@ -104,18 +123,10 @@ export const WAYS = {
   async grpc(place) {
     const [muster, grpc] = await Promise.all([connect(place), import('@grpc/grpc-js')]);
     muster.resolveGrpc(grpc);
-    const Client = grpc.makeGenericClientConstructor({ who: WHO });
-    const options = { 'grpc.enable_http_proxy': 0 };
-    const clientOf = perService(
-      (service) => new Client(`muster:///${service}`, grpc.credentials.createInsecure(), options),
-    );
-    return (service) =>
-      new Promise((resolve, reject) =>
-        clientOf(service).who('who?', { deadline: Date.now() + DEADLINE_MS }, (error, text) =>
-          error ? reject(error) : resolve(text),
-        ),
-      );
+    return byGrpc(grpc, (service) => `muster:///${service}`);
   },
+
+  'grpc-gateway': async ({ url }) => byGrpc(await import('@grpc/grpc-js'), () => new URL(url).host),
 
   dns({ dnsPort, port }) {
     const resolver = new Resolver({ timeout: 1000, tries: 1 });

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { promisify } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
 import { ServerTCP } from '@nestjs/microservices';
-import { WHO } from './who.mjs';
+import { whoOf } from './who.mjs';
 
 const { HOST, PORT, MUSTER_SERVICE, MUSTER_NODE_ID, IS_COPY } = process.env;
 const port = Number(PORT);
@@ -16,10 +16,11 @@ const BLOCK_SECONDS = '6';
 let isRefusing = false;
 
 const rpc = new grpc.Server();
-rpc.addService(
-  { who: WHO },
-  { who: (_, reply) => (isRefusing ? reply({ code: grpc.status.UNAUTHENTICATED }) : reply(null, name)) },
-);
+for (const service of ['shop', 'stock'])
+  rpc.addService(
+    { who: whoOf(service) },
+    { who: (_, reply) => (isRefusing ? reply({ code: grpc.status.UNAUTHENTICATED }) : reply(null, name)) },
+  );
 await promisify(rpc.bindAsync.bind(rpc))(`${HOST}:${port + 1}`, grpc.ServerCredentials.createInsecure());
 
 const tcp = new ServerTCP({ host: HOST, port: port + 2 });

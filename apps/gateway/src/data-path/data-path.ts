@@ -35,6 +35,7 @@ export class DataPath implements OnModuleInit, BeforeApplicationShutdown, OnAppl
     return {
       threads,
       raw: (request, response) => proxy.handle(request, response),
+      takes: (request) => proxy.takes(request),
       admitsForeign: (request) => proxy.admitsForeign(request),
       takesUpgrade: (request) => lanes?.takes(request) === true || proxy.takes(request),
       upgrade: (request, stream, head) => {

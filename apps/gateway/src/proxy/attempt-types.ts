@@ -1,15 +1,14 @@
 /** What one attempt to pass a request to a member needs, and how it can end. */
 import type { Duplex } from 'node:stream';
+import type { Transfer } from '@muster/routing';
 import type { Shortage } from './gate.js';
-import type { MemberPool } from './member-pool.js';
 import type { RequestContext } from './request-context.js';
 
 export interface AttemptInput {
   readonly context: RequestContext;
-  readonly pool: MemberPool;
   readonly streamAfterMs: number;
   readonly queueTimeoutMs: number;
-  /** The longest pause between two server-sent events. */
+  /** The longest pause between two server-sent events, or within a gRPC call. */
   readonly eventPauseMsMax: number;
   readonly httpUrl: string;
   readonly member: { readonly nodeId: string; readonly tier: string };
@@ -18,6 +17,16 @@ export interface AttemptInput {
    * answer, because another member is tried.
    */
   readonly onHead: (statusCode: number, sentAtMs: number) => boolean;
+}
+
+export interface Attempt extends Transfer {
+  readonly result: Promise<AttemptResult>;
+  /** True until response headers arrive or the attempt ends. */
+  readonly isWaiting: boolean;
+  /** The request had begun to go out on a connection. */
+  readonly wasSent: boolean;
+  /** Ends an attempt that is waiting. */
+  callOff(reason: { readonly isFault: boolean; readonly fault: string }): void;
 }
 
 export type AttemptResult =

@@ -1,5 +1,5 @@
 /**
- * One attempt: sends a request to one member and streams the response to the client.
+ * One attempt by HTTP/1.1: sends a request to one member and streams the response to the client.
  *
  * Bodies are never inspected, and back-pressure applies in both directions. If the client disconnects, the request is
  * aborted. An attempt can be cancelled until the response headers are forwarded. If the member fails after that, the
@@ -7,34 +7,22 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Duplex } from 'node:stream';
-import type { TLSSocket } from 'node:tls';
-import { unmappedIp } from '@muster/base';
 import type { Span } from '@muster/base';
 import { CONNECT_TIMEOUT, ownShortageOf } from '@muster/net';
-import type { Transfer } from '@muster/routing';
 import type { Dispatcher } from 'undici';
 import { withoutOwnCookies } from '../access/own-cookies.js';
-import type { AttemptInput, AttemptResult } from './attempt-types.js';
+import type { Attempt, AttemptInput, AttemptResult } from './attempt-types.js';
 import { atEndOfTurn } from './end-of-turn.js';
-import { requestHeaders, responseHeaders } from './headers.js';
+import { forwardedHeaders } from './forwarded-headers.js';
+import { responseHeaders } from './headers.js';
 import { memberPath, rewritePaths } from './member-paths.js';
-import type { Connection, Lease } from './member-pool.js';
+import type { Connection, Lease, MemberPool } from './member-pool.js';
 import type { RequestContext } from './request-context.js';
 import { hasBody, RequestBody } from './request-body.js';
 import { noteForwarded } from './spent-buffers.js';
 import { answerKindOf } from './stop-deadline.js';
-import { endSpan, startSpan, tracedHeaders } from './trace-attempt.js';
+import { endSpan, startSpan } from './trace-attempt.js';
 import { KEEP_ALIVE_MS } from './tunnels.js';
-
-export interface Attempt extends Transfer {
-  readonly result: Promise<AttemptResult>;
-  /** True until response headers arrive or the attempt ends. */
-  readonly isWaiting: boolean;
-  /** The request had begun to go out on a connection. */
-  readonly wasSent: boolean;
-  /** Ends an attempt that is waiting. */
-  callOff(reason: { readonly isFault: boolean; readonly fault: string }): void;
-}
 
 const SHORT_BODY_BYTES = 8192;
 const EVENT_STREAM = /^text\/event-stream/i;
@@ -42,27 +30,18 @@ const TIMEOUT_CODES = new Set(['UND_ERR_HEADERS_TIMEOUT', CONNECT_TIMEOUT]);
 /** One error serves all, because callers leave by the thousand when a service hangs, and a stack trace is costly. */
 const CLIENT_GONE = new Error('the client went away');
 
-export function attempt(input: AttemptInput): Attempt {
-  return new StreamingHandler(input, startSpan(input));
+export function attempt(input: AttemptInput, pool: MemberPool): Attempt {
+  return new StreamingHandler(input, pool, startSpan(input));
 }
 
 function dispatch(connection: Connection, input: AttemptInput, handler: StreamingHandler, span: Span | null): void {
-  const { request, route, path, caller, upgrade, bodyUse } = input.context;
-  const socket = request.socket as Partial<TLSSocket>;
+  const { request, route, path, upgrade, bodyUse } = input.context;
   try {
     connection.dispatch(
       {
         path: memberPath(input.httpUrl, route, path),
         method: request.method as Dispatcher.HttpMethod,
-        headers: requestHeaders(tracedHeaders(input.context, span), {
-          address: unmappedIp(request.socket.remoteAddress) ?? 'unknown',
-          isTls: socket.encrypted === true,
-          httpVersion: request.httpVersion,
-          prefix: cutOff(route),
-          caller,
-          authorization: input.context.passAt?.(input.httpUrl),
-          keepsHost: route.keepHost === true,
-        }),
+        headers: forwardedHeaders(input, span, cutOff(route)),
         body: bodyUse.whole ?? (hasBody(request) && upgrade === null ? new RequestBody(request, bodyUse) : null),
         upgrade,
         headersTimeout: route.headersTimeoutMs ?? null,
@@ -103,12 +82,13 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
 
   constructor(
     private readonly input: AttemptInput,
+    private readonly pool: MemberPool,
     private readonly span: Span | null,
   ) {
     const { response } = input.context;
     this.isClientGone = response.destroyed;
     response.on('close', this.onClientClose);
-    this.lease = input.pool.lease((connection) => {
+    this.lease = pool.lease((connection) => {
       if (this.isSettled) return;
       clearTimeout(this.timer);
       this.timer = setTimeout(this.onLasting, input.streamAfterMs);
@@ -124,7 +104,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
    * Counts a long poll, download or slow request as a stream. While the stream limit is reached, it stays a request.
    */
   private readonly onLasting = (): void => {
-    if (this.wasSent && this.input.context.becomeStream() === null) this.input.pool.uncount(this.lease);
+    if (this.wasSent && this.input.context.becomeStream() === null) this.pool.uncount(this.lease);
     else this.timer?.refresh();
   };
 
@@ -163,7 +143,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
 
   /** An upload counts too, because the gateway reads it only as fast as the member's connection takes it. */
   progress(): number | null {
-    return this.controller?.paused === true ? null : this.receivedCount + this.input.context.request.socket.bytesRead;
+    return this.controller?.paused === true ? null : this.receivedCount + this.input.context.bodyUse.readBytes;
   }
 
   cut(fault: string): void {
@@ -235,7 +215,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     this.pauseTimer = setTimeout(this.onPause, isEventStream ? this.input.eventPauseMsMax : pauseMsMax);
     if (!isEventStream) return;
     context.request.socket.setKeepAlive(true, KEEP_ALIVE_MS);
-    queueMicrotask(() => this.input.pool.uncount(this.lease));
+    queueMicrotask(() => this.pool.uncount(this.lease));
     // Node holds the head back until the body begins, and the first event may be far off.
     context.response.flushHeaders();
   }
@@ -295,8 +275,8 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     clearTimeout(this.timer);
     clearTimeout(this.pauseTimer);
     // An incomplete attempt may finish inside a callback of its connection, so its release is deferred.
-    if (this.isComplete) this.input.pool.release(this.lease, true);
-    else queueMicrotask(() => this.input.pool.release(this.lease, false));
+    if (this.isComplete) this.pool.release(this.lease, true);
+    else queueMicrotask(() => this.pool.release(this.lease, false));
     this.settled.resolve(result);
   }
 

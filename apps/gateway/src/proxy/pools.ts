@@ -22,38 +22,43 @@ export const RESPONSE_HEADERS_MAX = 65_536;
 /** Caps the keep-alive time that a member announces. Milliseconds. */
 const KEEP_ALIVE_MS_MAX = 25_000;
 
-interface Kept {
-  readonly incarnation: number;
-  readonly httpUrl: string | null;
-  readonly pool: MemberPool;
+export function createMemberPool(origin: string, limits: PoolLimits, connect: Connector): MemberPool {
+  const { queueTimeoutMs, headersTimeoutMs, connectionsPerMember } = limits;
+  const mayWait = (beganMs: number): boolean => performance.now() - beganMs < queueTimeoutMs && pool.isBusy(beganMs);
+  const options = {
+    pipelining: 1,
+    maxHeaderSize: RESPONSE_HEADERS_MAX,
+    connect: toleratingContinue((to, callback) => connect(to, callback, mayWait)),
+    headersTimeout: headersTimeoutMs,
+    bodyTimeout: 0,
+    keepAliveTimeout: KEEP_ALIVE_MS,
+    keepAliveMaxTimeout: KEEP_ALIVE_MS_MAX,
+  };
+  const pool: MemberPool = new MemberPool(() => new Client(origin, options), connectionsPerMember);
+  return pool;
 }
 
-export class Pools {
-  private readonly kept = new Map<string, Kept>();
+interface Pool {
+  close(): Promise<void>;
+}
 
-  constructor(
-    private readonly limits: PoolLimits,
-    private readonly connect: Connector,
-  ) {}
+interface Kept<P extends Pool> {
+  readonly incarnation: number;
+  readonly httpUrl: string | null;
+  readonly pool: P;
+}
 
-  /** The pool for a member that answers HTTP. */
-  of(member: MemberStatusView & { readonly httpUrl: string }): MemberPool {
+export class Pools<P extends Pool> {
+  private readonly kept = new Map<string, Kept<P>>();
+
+  constructor(private readonly create: (origin: string) => P) {}
+
+  of(member: MemberStatusView & { readonly httpUrl: string }): P {
     const known = this.kept.get(member.nodeId);
     if (known !== undefined && isSame(known, member)) return known.pool;
     if (known !== undefined) this.letGo(member.nodeId, known);
-    const { queueTimeoutMs, headersTimeoutMs, connectionsPerMember } = this.limits;
-    const { origin } = new URL(member.httpUrl);
-    const mayWait = (beganMs: number): boolean => performance.now() - beganMs < queueTimeoutMs && pool.isBusy(beganMs);
-    const options = {
-      pipelining: 1,
-      maxHeaderSize: RESPONSE_HEADERS_MAX,
-      connect: toleratingContinue((to, callback) => this.connect(to, callback, mayWait)),
-      headersTimeout: headersTimeoutMs,
-      bodyTimeout: 0,
-      keepAliveTimeout: KEEP_ALIVE_MS,
-      keepAliveMaxTimeout: KEEP_ALIVE_MS_MAX,
-    };
-    const pool: MemberPool = new MemberPool(() => new Client(origin, options), connectionsPerMember);
+    const { protocol, host } = new URL(member.httpUrl);
+    const pool = this.create(`${protocol}//${host}`);
     this.kept.set(member.nodeId, { incarnation: member.incarnation, httpUrl: member.httpUrl, pool });
     return pool;
   }
@@ -69,11 +74,11 @@ export class Pools {
     await Promise.allSettled(pools.map((pool) => pool.close()));
   }
 
-  private letGo(nodeId: string, { pool }: Kept): void {
+  private letGo(nodeId: string, { pool }: Kept<P>): void {
     this.kept.delete(nodeId);
     pool.close().catch(() => undefined);
   }
 }
 
-const isSame = ({ incarnation, httpUrl }: Kept, member: MemberStatusView | null): boolean =>
+const isSame = ({ incarnation, httpUrl }: Kept<Pool>, member: MemberStatusView | null): boolean =>
   incarnation === member?.incarnation && httpUrl === member.httpUrl;

@@ -4,7 +4,7 @@ import { tokenSource } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import { ClientTls } from '@muster/net';
 import type { Places } from '@muster/routing';
-import { anonymousCheck, isLoopback, ownNamesOf } from '@muster/service-host';
+import { anonymousCheck, type Http2Options, isLoopback, ownNamesOf } from '@muster/service-host';
 import type { GatewayConfig } from '../config.js';
 import { connectorFor } from '../connector.js';
 import { sessionCookieOf } from '../sign-in/credential-reader.js';
@@ -13,6 +13,8 @@ import type { ProxyOptions } from './proxy.js';
 /** Includes the main thread. Each needs at least one connection to a member. */
 export const threadCountOf = ({ threads, connectionsPerMember = Infinity }: GatewayConfig['gateway']): number =>
   Math.min(threads === 0 ? availableParallelism() : threads, connectionsPerMember);
+
+export const http2Of = ({ gateway }: GatewayConfig): Http2Options => ({ streamsMax: gateway.streamsPerConnection });
 
 export function proxySettings(
   config: GatewayConfig,

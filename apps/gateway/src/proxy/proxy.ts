@@ -11,6 +11,7 @@ import {
   type AnonymousCheck,
   AppError,
   errorResponse,
+  isGrpcCall,
   letFinish,
   liftRequestTimeout,
   whileAllowed,
@@ -21,7 +22,7 @@ import type { Caller, Callers } from '../access/caller.js';
 import { forwardedFilter } from '../access/forwarded.js';
 import { whyNotAllowed } from '../access/may-call.js';
 import { withoutOwnCookies } from '../access/own-cookies.js';
-import { closedTo, type Route } from '../routes/route.js';
+import { closedTo, type Route, takesGrpc } from '../routes/route.js';
 import type { RouteTable } from '../routes/route-table.js';
 import type { RouteSource } from '../routes/route-source.js';
 import { signInFor } from '../sign-in/next-target.js';
@@ -34,7 +35,18 @@ import { passAt } from './pass-at.js';
 import type { RequestContext } from './request-context.js';
 import { ProxyMetrics } from './proxy-metrics.js';
 import { RefusalPace } from './refusal-pace.js';
-import { bodyTooLarge, closedService, ENDING, nobody, refuse, refuseRest, shed, unanswered } from './refusals.js';
+import {
+  bodyTooLarge,
+  closedService,
+  ENDING,
+  NO_GRPC_ROUTE,
+  nobody,
+  ONLY_GRPC,
+  refuse,
+  refuseRest,
+  shed,
+  unanswered,
+} from './refusals.js';
 import { hasBody } from './request-body.js';
 import { type RoutesView, routesView } from './routes-view.js';
 import { Sender, type SenderLimits, type SenderOptions, type Sent } from './sender.js';
@@ -143,7 +155,7 @@ export class Proxy {
   /** The routes, and this gateway's statistics for their members. */
   currentReport(): RoutesView {
     const { table } = this;
-    for (const { service } of table.routes) this.sender.know(service);
+    for (const route of table.routes) this.sender.know(route);
     return routesView(table.routes, this.sender.currentReport(performance.now()), this.sender.outcomes.all());
   }
 
@@ -157,9 +169,9 @@ export class Proxy {
     return this.take(request, response, null);
   }
 
-  /** Whether a route matches the request. Only then may it be upgraded. */
-  takes({ method = '', url = '/' }: Pick<IncomingMessage, 'method' | 'url'>): boolean {
-    return this.table.match(method, url).kind !== 'not-ours';
+  /** Whether the proxy answers the request. Only then may it be upgraded. It answers every gRPC call. */
+  takes(request: Pick<IncomingMessage, 'method' | 'url'>): boolean {
+    return isGrpcCall(request) || this.table.match(request.method ?? '', request.url ?? '/').kind !== 'not-ours';
   }
 
   /** Whether a page of another origin may send this request. Muster's own services never take one. */
@@ -190,6 +202,11 @@ export class Proxy {
     // Every request comes by here, also those for the gateway's own routes.
     this.dropForeignForwarded(request);
     const match = this.table.match(request.method ?? '', request.url ?? '/');
+    const isGrpc = isGrpcCall(request);
+    if (isGrpc ? match.kind !== 'route' || !takesGrpc(match.route) : match.kind === 'route' && match.route.grpc) {
+      refuse(response, isGrpc ? NO_GRPC_ROUTE : ONLY_GRPC);
+      return true;
+    }
     switch (match.kind) {
       case 'not-ours':
         return false;
@@ -275,6 +292,7 @@ export class Proxy {
           pauseMsMax: route.bodyTimeoutMs ?? this.options.limits.bodyTimeoutMs,
           isUsed: false,
           isTooLarge: false,
+          readBytes: 0,
           bytesMax: route.bodyBytesMax ?? Number.POSITIVE_INFINITY,
           onBackPressure: () => ticket.holdBuffers(this.gate.bufferPlaces),
         },
@@ -282,6 +300,7 @@ export class Proxy {
         passAt: passAt(route, caller, this.options.token),
         isStillAllowed: caller === undefined ? null : () => this.isStillAllowed(route, request),
         upgrade: upgrade?.protocol ?? null,
+        startedMs,
         triedCount: 0,
         becomeStream: () => {
           if (!ticket.becomeStream()) return this.gate.streamShortage;

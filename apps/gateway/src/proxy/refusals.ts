@@ -2,6 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ErrorBody, ShedReason } from '@muster/contracts';
 import { formatRule } from '@muster/routing';
+import { refuseGrpc } from '@muster/service-host';
 import type { Route } from '../routes/route.js';
 import { EXPOSE_TAG } from './exposure.js';
 import type { Shortage } from './gate.js';
@@ -55,6 +56,20 @@ export function closedService(service: string, why: WhyClosed): ErrorBody {
   };
   return { statusCode: 404, code: 'SERVICE_CLOSED', message: messages[why] };
 }
+
+/** Reveals nothing about routes, because the caller is not authorised yet. */
+export const NO_GRPC_ROUTE: ErrorBody = {
+  statusCode: 404,
+  code: 'NO_ROUTE',
+  message:
+    'no route of this gateway takes this gRPC call: write one with the prefix /PACKAGE.SERVICE and "grpc: true" into gateway.routesFile',
+};
+
+export const ONLY_GRPC: ErrorBody = {
+  statusCode: 415,
+  code: 'GRPC_ONLY',
+  message: 'this route takes only gRPC calls, over HTTP/2',
+};
 
 export const bodyTooLarge = (bytesMax: number): ErrorBody => ({
   statusCode: 413,
@@ -118,8 +133,9 @@ export function refuseRest(request: IncomingMessage, response: ServerResponse, b
   request.once('end', end).once('close', end).resume();
 }
 
-/** False when it is too late for an answer. */
+/** False when the response is already over: it was too late for an answer, or a gRPC call has got its status. */
 function write(response: ServerResponse, body: ErrorBody): boolean {
+  if (refuseGrpc(response, body)) return false;
   if (response.destroyed || response.headersSent) {
     response.destroy();
     return false;

@@ -20,6 +20,8 @@ export interface BodyUse {
   isUsed: boolean;
   /** It is larger than `bytesMax`. */
   isTooLarge: boolean;
+  /** What has been read of it. Bytes. */
+  readBytes: number;
   /** Bytes. */
   readonly bytesMax: number;
   /** Longest silence of the client within its body. It takes the place of a limit for the whole request. Milliseconds. */
@@ -32,7 +34,6 @@ export interface BodyUse {
 
 export class RequestBody extends Readable {
   private isAttached = false;
-  private bytes = 0;
   private silence: NodeJS.Timeout | undefined;
 
   constructor(
@@ -75,8 +76,8 @@ export class RequestBody extends Readable {
   private readonly onData = (chunk: Buffer): void => {
     this.silence?.refresh();
     noteForwarded(chunk);
-    this.bytes += chunk.length;
-    if (this.bytes > this.use.bytesMax) {
+    this.use.readBytes += chunk.length;
+    if (this.use.readBytes > this.use.bytesMax) {
       this.use.isTooLarge = true;
       this.destroy(new Error(`the body is larger than ${this.use.bytesMax} bytes`));
       return;

@@ -29,6 +29,8 @@ export interface RequestContext {
   readonly becomeStream: () => Shortage | null;
   /** Called when the answer that the client gets begins. */
   readonly onAnswer: (kind: AnswerKind) => void;
+  /** When the gateway began to work on it, by `performance.now()`. */
+  readonly startedMs: number;
   /** Number of members tried so far. */
   triedCount: number;
 }

@@ -52,7 +52,7 @@ export function routesView(
       ...routes.map((route): RouteView => ({
         prefix: route.prefix,
         service: route.service,
-        path: route.target,
+        path: route.grpc === true ? route.prefix : route.target,
         methods: route.methods ?? null,
         allow: route.allow,
         ...(route.tags && { tags: route.tags }),

@@ -19,16 +19,22 @@ import {
   TRANSFER_CHECK_MS,
   Transfers,
 } from '@muster/routing';
+import { isGrpcCall } from '@muster/service-host';
 import type { Connector } from '../connector.js';
-import type { AttemptResult } from './attempt-types.js';
-import { type Attempt, attempt } from './attempt.js';
+import type { Attempt, AttemptInput, AttemptResult } from './attempt-types.js';
+import { attempt } from './attempt.js';
+import { GrpcCall } from './grpc-call.js';
+import { grpcAttempt } from './grpc-attempt.js';
+import { atGrpcAddress, MemberSessions } from './member-sessions.js';
 import { MemberOutcomes } from './member-outcomes.js';
+import type { Route } from '../routes/route.js';
 import type { RequestContext } from './request-context.js';
-import { type PoolLimits, Pools } from './pools.js';
+import type { MemberPool } from './member-pool.js';
+import { createMemberPool, type PoolLimits, Pools } from './pools.js';
 import type { ProxyMetrics } from './proxy-metrics.js';
 import { type OnReachability, reachabilityOf } from './reachability.js';
 import { RequestBody } from './request-body.js';
-import { type Reachable, type ServiceReport, ServiceRouters, type WhyClosed } from './service-routers.js';
+import { mergeReports, type Reachable, type ServiceReport, ServiceRouters, type WhyClosed } from './service-routers.js';
 
 export interface SenderLimits extends PoolLimits {
   readonly bodyTimeoutMs: number;
@@ -71,8 +77,11 @@ const random: Random = { nextInt: (bound) => Math.floor(Math.random() * bound) }
 
 export class Sender {
   readonly outcomes = new MemberOutcomes();
-  private readonly pools: Pools;
+  private readonly pools: Pools<MemberPool>;
   private readonly routers: ServiceRouters;
+  private readonly grpcPools: Pools<MemberSessions>;
+  /** gRPC has routers of its own, because a member's two ports may fail apart. */
+  private readonly grpcRouters: ServiceRouters;
   private readonly waiting = new PendingAttempts();
   private readonly transfers = new Transfers();
   private strandedTimer: NodeJS.Timeout | undefined;
@@ -84,15 +93,21 @@ export class Sender {
     private readonly options: SenderOptions,
     private readonly metrics: () => ProxyMetrics,
   ) {
-    this.pools = new Pools(options.limits, options.connect);
-    this.routers = new ServiceRouters(options.isLocal, options.limits.doubtTimeoutMs);
+    const { limits, connect, isLocal } = options;
+    this.pools = new Pools((origin) => createMemberPool(origin, limits, connect));
+    this.routers = new ServiceRouters(isLocal, limits.doubtTimeoutMs);
+    this.grpcPools = new Pools((origin) => new MemberSessions(origin, connect, limits.queueTimeoutMs));
+    this.grpcRouters = new ServiceRouters(isLocal, limits.doubtTimeoutMs);
   }
 
   update(members: readonly MemberStatusView[], brakes: readonly Brake[]): void {
     const braked = new Set(brakes.flatMap(({ nodeIds }) => nodeIds));
     this.routers.update(members, braked);
-    const memberOf = (nodeId: string): Reachable | null => this.routers.member(nodeId);
-    this.pools.keepOnly(memberOf);
+    this.grpcRouters.update(members.map(atGrpcAddress), braked);
+    // Every member with an address for HTTP has one for gRPC too.
+    const memberOf = (nodeId: string): Reachable | null => this.grpcRouters.member(nodeId);
+    this.pools.keepOnly((nodeId) => this.routers.member(nodeId));
+    this.grpcPools.keepOnly(memberOf);
     this.outcomes.keepOnly(memberOf);
     this.waiting.update(members, braked);
     this.transfers.update(members);
@@ -108,26 +123,30 @@ export class Sender {
     return this.routers.whyClosed(service);
   }
 
-  /** Makes the members of a service known before the first request to it. */
-  know(service: string): void {
-    this.routers.of(service);
+  /** Makes the members of a route's service known before the first request to it. */
+  know({ service, grpc }: Route): void {
+    (grpc === true ? this.grpcRouters : this.routers).of(service);
   }
 
+  /** A member that gets both HTTP and gRPC is listed once, as its worse router sees it. */
   currentReport(nowMs: number): readonly ServiceReport[] {
-    return this.routers.currentReport(nowMs);
+    return mergeReports(this.routers.currentReport(nowMs), this.grpcRouters.reportOfUsed(nowMs));
   }
 
   ejected(nowMs: number): ReadonlyMap<string, number> {
-    return this.routers.ejected(nowMs);
+    const counts = new Map(this.routers.ejected(nowMs));
+    for (const [service, count] of this.grpcRouters.ejected(nowMs))
+      counts.set(service, Math.max(count, counts.get(service) ?? 0));
+    return counts;
   }
 
   findings(): readonly Finding[] {
-    return this.routers.findings(performance.now());
+    return [this.routers, this.grpcRouters].flatMap((routers) => routers.findings(performance.now()));
   }
 
   async close(): Promise<void> {
     this.stopPolling();
-    await this.pools.close();
+    await Promise.all([this.pools.close(), this.grpcPools.close()]);
   }
 
   /** Counts a long-lived connection to a member as opened (1) or closed (-1). */
@@ -138,19 +157,21 @@ export class Sender {
   async send(context: RequestContext): Promise<Sent> {
     const { request, route, bodyUse } = context;
     const { service } = route;
-    if (isBodyKept(context)) {
+    const call = isGrpcCall(request) ? new GrpcCall(context) : null;
+    const routers = call === null ? this.routers : this.grpcRouters;
+    if (call === null && isBodyKept(context)) {
       const whole = await buffer(new RequestBody(request, bodyUse)).catch(() => null);
       if (whole === null) return { kind: 'client-gone' };
       Object.assign(bodyUse, { whole, isUsed: false });
     }
-    const { router, isSticky } = this.routers.of(service);
+    const { router, isSticky } = routers.of(service);
     const affinity = (route.sticky ?? isSticky) ? affinityOf(context) : null;
-    const tries = this.triesOf(context, affinity);
+    const tries = this.triesOf(routers, context, affinity);
     const { streamAfterMs, queueTimeoutMs, bodyTimeoutMs, upgradeIdleMs } = this.options.limits;
     let last: Sent & { kind: 'unanswered' } = { kind: 'unanswered', fault: '', isTimeout: false, wasSent: false };
     for (let chosen = tries.next(this.moment()); chosen !== null; chosen = tries.next(this.moment())) {
       const { nodeId, incarnation, tier } = chosen;
-      const member = this.routers.member(nodeId);
+      const member = routers.member(nodeId);
       if (member === null) break;
       if (tier !== 'routable') this.metrics().lastResort.inc({ service, tier });
       context.triedCount = tries.count;
@@ -161,9 +182,8 @@ export class Sender {
         return status < 400 || !tries.mayRepeat(status, bodyUse.isUsed, this.moment());
       };
       router.started(nodeId, startedMs);
-      const running = attempt({
+      const running = this.begin(member, call, {
         context,
-        pool: this.pools.of(member),
         streamAfterMs,
         queueTimeoutMs,
         eventPauseMsMax: context.route.bodyTimeoutMs ?? Math.max(bodyTimeoutMs, upgradeIdleMs),
@@ -187,7 +207,7 @@ export class Sender {
         isResent,
         route: tries.route,
       });
-      this.note(member, result);
+      this.note(member, result, call === null);
       if (result.kind === 'upgraded') return { ...result, member, tier };
       if (!('fault' in result)) return result;
       const wasSent = result.kind === 'dropped' || result.wasSent;
@@ -204,10 +224,15 @@ export class Sender {
     return last;
   }
 
-  private note(member: Reachable, result: AttemptResult): void {
+  private begin(member: Reachable, call: GrpcCall | null, input: AttemptInput): Attempt {
+    return call === null ? attempt(input, this.pools.of(member)) : grpcAttempt(input, this.grpcPools.of(member), call);
+  }
+
+  /** Only HTTP shows whether a member is reachable, because that is the address which the gateway probes afterwards. */
+  private note(member: Reachable, result: AttemptResult, isHttp: boolean): void {
     const kind = this.outcomes.note(member, result, Date.now());
     if (kind !== null) this.metrics().faults.inc({ service: member.service, kind });
-    const way = reachabilityOf(result);
+    const way = isHttp ? reachabilityOf(result) : null;
     if (way !== null) this.options.onReachability?.({ nodeId: member.nodeId, incarnation: member.incarnation }, way);
   }
 
@@ -246,7 +271,8 @@ export class Sender {
     if (this.waiting.isEmpty) return this.stopPolling();
     if (nowMs < this.doubtsItselfUntilMs) return;
     const fault = 'it accepts requests but no longer answers them';
-    for (const nodeId of this.routers.stalled(nowMs)) this.waiting.callOff(nodeId, { isFault: true, fault });
+    for (const nodeId of [...this.routers.stalled(nowMs), ...this.grpcRouters.stalled(nowMs)])
+      this.waiting.callOff(nodeId, { isFault: true, fault });
   }
 
   /** The timer runs only while a member that is DOWN has transfers. */
@@ -264,10 +290,14 @@ export class Sender {
     this.lookout = null;
   }
 
-  private triesOf({ request, route, upgrade }: RequestContext, affinity: Affinity | null): Tries {
+  private triesOf(
+    routers: ServiceRouters,
+    { request, route, upgrade }: RequestContext,
+    affinity: Affinity | null,
+  ): Tries {
     const { service } = route;
-    const { router, budget, closed } = this.routers.of(service);
-    const selection = this.routers.selectionOf(route);
+    const { router, budget, closed } = routers.of(service);
+    const selection = routers.selectionOf(route);
     const options = {
       router,
       budget,
@@ -284,7 +314,7 @@ export class Sender {
     };
     // A member with other tags may join between two tries.
     if (selection !== null)
-      Object.defineProperty(options, 'excluded', { get: () => this.routers.selectionOf(route)?.excluded });
+      Object.defineProperty(options, 'excluded', { get: () => routers.selectionOf(route)?.excluded });
     return new Tries(options, performance.now());
   }
 

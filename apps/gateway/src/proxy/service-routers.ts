@@ -1,4 +1,4 @@
-/** One router and one retry budget per service, fed from the live view; only members that answer HTTP take part. */
+/** One router and one retry budget per service, fed from the live view; only members with an address take part. */
 import { isOfOwnService, type MemberStatusView } from '@muster/contracts';
 import { type Finding, RetryBudget, Router, ROUTING_DEFAULTS, Selection, type RoutingState } from '@muster/routing';
 import type { Route } from '../routes/route.js';
@@ -97,6 +97,10 @@ export class ServiceRouters {
   /** The state of each service that has been used or is exposed by tag. */
   currentReport(nowMs: number): readonly ServiceReport[] {
     for (const service of this.byService.keys()) if (this.isOpen(service)) this.of(service);
+    return this.reportOfUsed(nowMs);
+  }
+
+  reportOfUsed(nowMs: number): readonly ServiceReport[] {
     return [...this.routes].map(([service, { router, openCount }]) => ({
       service,
       isOpen: openCount > 0,
@@ -124,6 +128,20 @@ export class ServiceRouters {
     );
     route.openCount = members.length - route.closed.size;
   }
+}
+
+/** Adds what the routers of gRPC know. Of two states of one member, the one that is not routable is kept. */
+export function mergeReports(ofHttp: readonly ServiceReport[], ofGrpc: readonly ServiceReport[]): ServiceReport[] {
+  const reports = new Map(ofHttp.map((report) => [report.service, report]));
+  for (const { service, routingStates } of ofGrpc) {
+    const known = reports.get(service);
+    const states = new Map(known?.routingStates.map((state) => [state.nodeId, state]));
+    for (const state of routingStates)
+      if (!states.has(state.nodeId) || state.tier !== 'routable' || state.trouble !== null)
+        states.set(state.nodeId, state);
+    reports.set(service, { service, isOpen: known?.isOpen === true, routingStates: [...states.values()] });
+  }
+  return [...reports.values()];
 }
 
 /**

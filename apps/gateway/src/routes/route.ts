@@ -35,9 +35,18 @@ export interface Route extends RetryPolicy, TagRule {
   readonly sticky?: boolean | undefined;
   /** True: the member gets the client's `Host`, not its own. */
   readonly keepHost?: boolean | undefined;
+  /** True: the route takes gRPC calls and nothing else. Default: it takes the calls of the gRPC service that its prefix names. */
+  readonly grpc?: boolean | undefined;
   /** Pages of these origins may send requests that change something. On a route for anyone, all may. */
   readonly origins?: readonly string[] | undefined;
 }
+
+/**
+ * Whether gRPC calls may take a route. A call keeps its path, so a route below the root leads to one gRPC service at most.
+ * A route for all paths must ask for calls, because it would open a port that its members may keep for their peers.
+ */
+export const takesGrpc = ({ grpc, prefix, byTag, ownService }: Route): boolean =>
+  ownService === undefined && (grpc ?? (prefix !== '/' && byTag !== true));
 
 /** A route that every gateway has. Its `allow` follows from its audience and the settings. */
 export interface BuiltInRoute extends Omit<Route, 'allow'> {

@@ -72,6 +72,7 @@ const routeSchema = z.strictObject({
   idempotent: z.boolean().optional(),
   sticky: z.boolean().optional(),
   keepHost: z.boolean().optional(),
+  grpc: z.boolean().optional(),
   origins: z.array(origin).max(64).optional(),
 });
 type WrittenRoute = z.output<typeof routeSchema>;

@@ -6,7 +6,7 @@ import type { Logger } from '@muster/contracts';
 import { startThreadFront } from '@muster/service-host';
 import { Registry } from 'prom-client';
 import { Proxy } from '../proxy/proxy.js';
-import { proxySettings } from '../proxy/proxy-settings.js';
+import { http2Of, proxySettings } from '../proxy/proxy-settings.js';
 import type { OnReachability } from '../proxy/reachability.js';
 import { builtInRoutes } from '../routes/route.js';
 import { RouteTable } from '../routes/route-table.js';
@@ -39,6 +39,7 @@ async function serve(main: Main, { config, env, identity, shared, places }: Thre
     config,
     env,
     host: { ...identity, metrics, logger },
+    http2: http2Of(config),
     takes: (request) => proxy.takes(request),
     handle: (request, response) => proxy.handle(request, response),
     admitsForeign: (request) => proxy.admitsForeign(request),

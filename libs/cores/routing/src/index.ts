@@ -1,6 +1,7 @@
 export { type Affinity } from './affinity.js';
 export { type Candidate, type Tier, tierOf, TIERS, weightOf } from './candidate.js';
 export { type Random, ROUTING_DEFAULTS, type RoutingConfig } from './config.js';
+export { httpStatusOfGrpc } from './grpc-status.js';
 export { type Outcome } from './member-record.js';
 export { type Finding, isFailureStatus } from './member-results.js';
 export { leadsElsewhere, pathIn, plainPath } from './plain-path.js';

@@ -4,6 +4,9 @@
  * It serves health and metrics itself, so that they work while the application starts, waits for its bus or drains.
  * Other requests go to the raw handler (data path) first, then to the application. Cross-site requests reach neither
  * unless they are read-only, or the data path admits them.
+ *
+ * A front may also speak HTTP/2. The data path serves such requests itself. All others are relayed to this front as
+ * HTTP/1.1, so the application knows one protocol.
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server, ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
@@ -18,9 +21,12 @@ import type { AppError } from './app-error.js';
 import { IDLE_CONNECTIONS_MAX, IdleConnections } from './bodies/idle-connections.js';
 import { answerClientError, isUnfinished } from './client-errors.js';
 import { errorResponse } from './error-response.js';
+import { refuseForeign, refuseLane, refusePlain, refuseUncertified, sendError } from './front-refusals.js';
 import { whyForeign } from './foreign-page.js';
+import { ALPN_PROTOCOLS, chooseProtocol } from './http2/choose-protocol.js';
+import { Http2Connections, type Http2Options } from './http2/http2-connections.js';
 import { toOriginForm } from './request-target.js';
-import { answerSelf, json, type SelfIdentity } from './self-answers.js';
+import { answerSelf, type SelfIdentity } from './self-answers.js';
 import { type HostedConfig, isLoopback } from './service-host.js';
 import type { ReadShedder } from './shedding/read-shedder.js';
 import { deadlineOf } from './stop-deadlines.js';
@@ -71,8 +77,8 @@ export interface FrontThreads {
   close(): Promise<void>;
 }
 
-/** Which requests a front in a worker thread serves, and where the others go. */
-interface InThread {
+/** Which requests a front serves itself, in a worker thread or by HTTP/2, and where the others go. */
+interface Relay {
   readonly takes: (request: IncomingMessage) => boolean;
   readonly toMain: ToMain;
 }
@@ -104,6 +110,10 @@ export class HttpFront {
   private shedder: ReadShedder | null = null;
   private takesUpgrade: (request: IncomingMessage) => boolean = () => false;
   private admitsForeign: (request: IncomingMessage) => boolean = () => false;
+  private takesRaw: (request: IncomingMessage) => boolean = () => false;
+  private readonly http2: Http2Connections | null;
+  /** Lets the server read a connection that is already decrypted. */
+  private readonly serveDecrypted: (socket: Duplex) => void;
   private isOpen = false;
   /** Monotonic time at which shutdown began; null before. */
   private drainsSinceMs: number | null = null;
@@ -119,7 +129,7 @@ export class HttpFront {
   /** Null unless the service takes both TLS and plain HTTP. */
   private readonly plainCallers: PlainCallers | null;
   private threads: FrontThreads | null = null;
-  private inThread: InThread | null = null;
+  private inThread: Relay | null = null;
   /** Connections that another thread accepted. Closing the server does not wait for them. */
   private readonly adopted = new Set<Socket>();
 
@@ -128,17 +138,23 @@ export class HttpFront {
     private readonly drainMs = DRAIN_MS,
     private readonly tls: FrontTls | null = null,
     idleConnectionsMax = IDLE_CONNECTIONS_MAX,
+    http2?: Http2Options,
   ) {
     this.idle = new IdleConnections(idleConnectionsMax);
     this.plainCallers = tls?.allowPlain ? new PlainCallers() : null;
     const listener: RequestListener = (request, response) => {
       this.track(request.socket, response);
       toOriginForm(request);
-      if (this.inThread?.takes(request) === false) return this.relay(this.inThread, request, response);
-      const tracer = this.identity?.tracer;
-      if (tracer !== undefined) traceRequest(tracer, request, response);
-      this.route(request, response);
+      this.serve(request, response, this.inThread);
     };
+    const toSelf: Relay = {
+      takes: (request) => this.takesRaw(request),
+      toMain: (relayed) => this.takeRelayed(relayed),
+    };
+    const onRequest: RequestListener = (request, response) => this.serve(request, response, this.inThread ?? toSelf);
+    this.http2 = http2
+      ? new Http2Connections(http2, { onRequest, refuse: sendError, idle: this.idle, keepAliveMs: KEEP_ALIVE_MS })
+      : null;
     const shouldUpgradeCallback = (request: IncomingMessage): boolean => {
       toOriginForm(request);
       return !isToHttp2(request.headers.upgrade) && this.takesUpgrade(request);
@@ -146,7 +162,11 @@ export class HttpFront {
     const http = { keepAliveTimeout: KEEP_ALIVE_MS, headersTimeout: HEAD_MS_MAX, shouldUpgradeCallback };
     this.server = tls === null ? createServer(http, listener) : this.secured(tls, http, listener);
     this.server.on('clientError', (error, socket) => this.failed(error, socket));
-    this.server.on(tls === null ? 'connection' : 'secureConnection', (socket: Socket) => this.greet(socket));
+    const event = tls === null ? 'connection' : 'secureConnection';
+    this.server.on(event, (socket: Socket) => this.greet(socket));
+    this.serveDecrypted = listenersOf(this.server, event);
+    const takeHttp2 = this.http2?.take.bind(this.http2);
+    if (takeHttp2) chooseProtocol(this.server, { event, takeHttp2, firstBytesMsMax: HEAD_MS_MAX });
   }
 
   /** Resolves with the real port. */
@@ -162,13 +182,8 @@ export class HttpFront {
 
   /** Starts the threads, and offers them each new connection before a byte of it is read. */
   async shareWith(threads: FrontThreads): Promise<void> {
-    const own = this.server.listeners('connection') as ((socket: Duplex) => void)[];
-    const serve = (socket: Duplex): void => own.forEach((listener) => listener.call(this.server, socket));
-    await threads.start((relayed: Relayed) => {
-      const socket = socketOf(relayed);
-      // Wait for the request, or a shutdown would close the connection as idle. Its bytes are already decrypted.
-      socket.once('readable', () => (this.tls === null ? serve(socket) : this.server.emit('secureConnection', socket)));
-    });
+    const serve = listenersOf(this.server, 'connection');
+    await threads.start((relayed) => this.takeRelayed(relayed));
     this.threads = threads;
     this.server
       .removeAllListeners('connection')
@@ -176,7 +191,7 @@ export class HttpFront {
   }
 
   /** Takes the place of `listen` in a worker thread. Connections then come by `adopt`. */
-  openInThread(inThread: InThread): void {
+  openInThread(inThread: Relay): void {
     this.inThread = inThread;
     // Node begins to enforce its time limits for requests on this event.
     this.server.emit('listening');
@@ -206,8 +221,12 @@ export class HttpFront {
     this.idle.onClosed = () => closed.inc();
   }
 
-  /** `admitsForeign` names the requests of the data path that may come from a page of another origin. */
-  offerRaw(handler: RawHandler, admitsForeign = this.admitsForeign): void {
+  /**
+   * `admitsForeign` names the requests of the data path that may come from a page of another origin. `takes` tells
+   * beforehand whether the handler takes a request, which only HTTP/2 needs.
+   */
+  offerRaw(handler: RawHandler, admitsForeign = this.admitsForeign, takes = this.takesRaw): void {
+    this.takesRaw = takes;
     this.rawHandler = handler;
     this.admitsForeign = admitsForeign;
   }
@@ -251,6 +270,7 @@ export class HttpFront {
     this.drainsSinceMs ??= performance.now();
     for (const response of this.connections.values())
       if (response?.headersSent === false) response.shouldKeepAlive = false;
+    this.http2?.drain();
     this.threads?.drain();
   }
 
@@ -293,15 +313,18 @@ export class HttpFront {
     return () => {
       const nowMs = performance.now();
       const busy = new Set<Duplex>();
+      // A connection that was accepted before the stop may only now have shown that it speaks HTTP/2.
+      this.http2?.drain();
       let cutCount = 0;
       for (const [socket, response] of this.connections) {
-        if (response === null) {
+        const responses = [...(this.http2?.responsesOn(socket) ?? (response === null ? [] : [response]))];
+        if (responses.length === 0) {
           if (!wasBusy.has(socket)) socket.destroy();
-        } else if (nowMs < Math.max(usualEndMs, deadlineOf(response, stopMs))) {
+        } else if (responses.some((open) => nowMs < Math.max(usualEndMs, deadlineOf(open, stopMs)))) {
           busy.add(socket);
         } else {
           socket.destroy();
-          cutCount += 1;
+          cutCount += responses.length;
         }
       }
       wasBusy = busy;
@@ -321,7 +344,11 @@ export class HttpFront {
 
   private secured({ files, clientCerts }: FrontTls, http: object, listener: RequestListener): Server {
     const { texts } = files.current;
-    const server = httpsServer({ texts, asksCallers: clientCerts !== 'off', http }, listener);
+    const protocols = this.http2 === null ? {} : { ALPNProtocols: ALPN_PROTOCOLS };
+    const server = httpsServer(
+      { texts, asksCallers: clientCerts !== 'off', http: { ...http, ...protocols } },
+      listener,
+    );
     files.listen({ onChange: (state) => server.setSecureContext(state.texts) });
     server.on('connection', (socket: Socket) => {
       this.idle.beginsHandshake(socket);
@@ -358,7 +385,20 @@ export class HttpFront {
     });
   }
 
-  private relay({ toMain }: InThread, request: IncomingMessage, response: ServerResponse): void {
+  private takeRelayed(relayed: Relayed): void {
+    const socket = socketOf(relayed);
+    // Wait for the request, or a shutdown would close the connection as idle.
+    socket.once('readable', () => this.serveDecrypted(socket));
+  }
+
+  private serve(request: IncomingMessage, response: ServerResponse, relay: Relay | null): void {
+    if (relay?.takes(request) === false) return this.relay(relay, request, response);
+    const tracer = this.identity?.tracer;
+    if (tracer !== undefined) traceRequest(tracer, request, response);
+    this.route(request, response);
+  }
+
+  private relay({ toMain }: Relay, request: IncomingMessage, response: ServerResponse): void {
     const handler: RawHandler = () => {
       relayRequest(request, response, toMain);
       return true;
@@ -387,7 +427,7 @@ export class HttpFront {
     if (this.rawHandler !== null && this.answerRaw(this.rawHandler, request, response)) return;
     if (this.application === null || !this.isOpen) {
       response.setHeader('Retry-After', '1');
-      json(response, 503, {
+      sendError(response, {
         statusCode: 503,
         code: 'STARTING',
         message: 'this service is starting; try again in a second',
@@ -432,7 +472,7 @@ export class HttpFront {
         'the data path failed with an unexpected error',
       );
       if (response.headersSent) response.destroy();
-      else json(response, 500, errorResponse(error).body);
+      else sendError(response, errorResponse(error).body);
       return true;
     }
   }
@@ -448,24 +488,8 @@ export class HttpFront {
 /** Any client may offer an h2c upgrade (`curl --http2`); a normal response declines it. */
 const isToHttp2 = (upgrade = ''): boolean => /(^|[\s,])h2c([\s,]|$)/i.test(upgrade);
 
-const refusePlain = (response: ServerResponse): void =>
-  json(response, 400, {
-    statusCode: 400,
-    code: 'HTTPS_NEEDED',
-    message: 'this port speaks HTTPS, and plain HTTP came: write https:// in the address',
-  });
-
-const refuseForeign = (response: ServerResponse, reason: string): void =>
-  json(response, 403, { statusCode: 403, code: 'FOREIGN_PAGE', message: `nothing was done: ${reason}` });
-
-/** Agents read no body, so the status text gives the reason. */
-function refuseLane(response: ServerResponse, refusal: AppError): void {
-  response.statusMessage = 'Local Only';
-  json(response, 403, errorResponse(refusal).body);
-}
-
-/** The status text is for agents too. */
-function refuseUncertified(response: ServerResponse, message: string): void {
-  response.statusMessage = 'Certificate Required';
-  json(response, 403, { statusCode: 403, code: 'CERTIFICATE_REQUIRED', message });
+/** Returns a function that calls the listeners that the server has now for an event of connections. */
+function listenersOf(server: Server, event: string): (socket: Duplex) => void {
+  const listeners = server.listeners(event) as ((socket: Duplex) => void)[];
+  return (socket) => listeners.forEach((listener) => listener.call(server, socket));
 }

@@ -32,6 +32,7 @@ import { holdBodies } from './bodies/held-bodies.js';
 import { errorResponse } from './error-response.js';
 import { HostModule } from './host.module.js';
 import { type FrontThreads, frontTls, HttpFront, type RawHandler, type UpgradeHandler } from './http-front.js';
+import type { Http2Options } from './http2/http2-connections.js';
 import { readJsonBodies } from './json-bodies.js';
 import { NestLogger } from './nest-logger.js';
 import { serveApiDocs } from './openapi/api-docs.js';
@@ -60,6 +61,8 @@ export interface ServiceDefinition<C extends HostedConfig> {
   readonly gate?: (app: NestFastifyApplication, config: C, host: ServiceHost) => Gate;
   /** Handlers that get requests before Nest. */
   readonly front?: (app: NestFastifyApplication) => FrontHandlers;
+  /** Lets the port speak HTTP/2 too. */
+  readonly http2?: (config: C) => Http2Options;
   /** Names the reads that wait behind all other work, and are refused under overload. Default: none. */
   readonly isSheddable?: IsSheddable;
   /** Adds to the OpenAPI document what no handler describes, such as the routes of `front`. */
@@ -71,6 +74,8 @@ export interface ServiceDefinition<C extends HostedConfig> {
 export interface FrontHandlers {
   /** A data path: it gets each request before Nest. */
   readonly raw?: RawHandler;
+  /** Whether `raw` would take this request. Only such a request reaches it by HTTP/2. Default: never. */
+  readonly takes?: (request: IncomingMessage) => boolean;
   /** Whether the data path takes this request also from a page of another origin. Default: never. */
   readonly admitsForeign?: (request: IncomingMessage) => boolean;
   /** Worker threads that share the data path. */
@@ -106,7 +111,12 @@ export async function startService<C extends HostedConfig>(definition: ServiceDe
   const config = loadConfig(definition.schema, { env: definition.env });
   if (config.node.dataDir !== undefined) closeEmptyFolder(config.node.dataDir);
   const tls = tlsFilesOf(config.tls ?? {});
-  const front = new HttpFront(definition.requestsEndMs, frontTls(config, tls), config.http.idleConnectionsMax);
+  const front = new HttpFront(
+    definition.requestsEndMs,
+    frontTls(config, tls),
+    config.http.idleConnectionsMax,
+    definition.http2?.(config),
+  );
   const port = await front.listen(config.http.host, config.http.port).catch((error: unknown) => {
     throw listenFailure(error, config.http);
   });
@@ -169,7 +179,7 @@ async function startBehind<C extends HostedConfig>(
   const app = await createApp(front, { module: HostModule, imports }, host, timersIn(definition));
   const handlers = definition.front?.(app) ?? {};
   await addRoutes(app, definition, { config, host, hasOutside: (handlers.raw ?? handlers.upgrade) !== undefined });
-  if (handlers.raw !== undefined) front.offerRaw(handlers.raw, handlers.admitsForeign);
+  if (handlers.raw !== undefined) front.offerRaw(handlers.raw, handlers.admitsForeign, handlers.takes);
   if (handlers.upgrade !== undefined) front.offerUpgrades(handlers.upgrade, handlers.takesUpgrade);
   if (handlers.threads !== undefined) await front.shareWith(handlers.threads);
   if (definition.isSheddable !== undefined) front.shedWith(new ReadShedder(definition.isSheddable, host));

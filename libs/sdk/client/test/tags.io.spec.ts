@@ -61,8 +61,15 @@ describe('gRPC', () => {
   };
 
   async function serve(name: string): Promise<string> {
+    const code = Number(name) || undefined;
     const server = new grpc.Server();
-    server.addService({ who }, { who: (_: unknown, answer: grpc.sendUnaryData<string>) => answer(null, name) });
+    server.addService(
+      { who },
+      {
+        who: (_: unknown, answer: grpc.sendUnaryData<string>) =>
+          code ? answer({ code, details: name }) : answer(null, name),
+      },
+    );
     later(() => server.forceShutdown());
     const port = await new Promise((resolve, reject) =>
       server.bindAsync('127.0.0.1:0', grpc.ServerCredentials.createInsecure(), (error, bound) =>
@@ -83,7 +90,32 @@ describe('gRPC', () => {
       );
   }
 
-  test('a channel takes turns among the instances, and follows the view', async () => {
+  async function countAnswers(names: readonly string[], facts: (at: number) => object = () => ({})) {
+    const urls = await Promise.all(names.map(serve));
+    const watchServer = await FakeWatchServer.start(
+      urls.map((url, at) => memberAt(url, { nodeId: `billing-${at}`, ...facts(at) })),
+    );
+    later(() => watchServer.close());
+    clientOf(watchServer.url, { waitMs: 2000 }).resolveGrpc(grpc);
+    const [call, answers] = [caller('muster:///billing'), [] as unknown[]];
+    await until('the first instance answers', async () => (await call()) === names[0]);
+    for (let at = 0; at < 300; at++) answers.push(await call());
+    return (name: string): number => answers.filter((answer) => answer === name).length;
+  }
+
+  test.each([grpc.status.UNAVAILABLE, grpc.status.INTERNAL])(
+    'an instance that answers the status %d loses its calls',
+    async (code) => {
+      expect((await countAnswers([String(code), 'two', 'three']))(String(code))).toBeLessThan(30);
+    },
+  );
+
+  test('an instance with a low score gets fewer calls', async () => {
+    const countOf = await countAnswers(['weak', 'strong'], (at) => ({ healthScore: at === 0 ? 20 : 100 }));
+    expect(2 * countOf('weak')).toBeLessThan(countOf('strong'));
+  });
+
+  test('a channel calls all instances, and follows the view', async () => {
     const members = versioned(await Promise.all(['one', 'two', 'three'].map(serve)));
     const watchServer = await FakeWatchServer.start(members);
     later(() => watchServer.close());
@@ -112,7 +144,7 @@ describe('gRPC', () => {
     later(() => watchServer.close());
     const registered: unknown[] = [];
     const registerResolver = (_: string, resolver: unknown) => void registered.push(resolver);
-    const experimental = { statusOrFromValue: null, registerResolver };
+    const experimental = { statusOrFromValue: null, registerResolver, registerLoadBalancerType() {} };
     clientOf(watchServer.url, { waitMs: 2000 }).resolveGrpc({ experimental });
     const Resolver = registered[0] as new (...given: unknown[]) => grpc.experimental.Resolver;
     const lengths: number[] = [];

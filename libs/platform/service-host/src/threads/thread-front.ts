@@ -4,10 +4,12 @@ import type { Socket } from 'node:net';
 import { tlsFilesOf } from '@muster/config';
 import { type Environment, HealthRegistry, startTracing, type TracedService } from '@muster/telemetry';
 import { frontTls, HttpFront, type RawHandler, type UpgradeHandler } from '../http-front.js';
+import type { Http2Options } from '../http2/http2-connections.js';
 import { type HostedConfig, ownNamesOf } from '../service-host.js';
 import type { ToMain } from './relay.js';
 
 export interface ThreadFrontOptions {
+  readonly http2?: Http2Options;
   readonly config: HostedConfig;
   readonly env: Environment;
   readonly host: TracedService;
@@ -32,6 +34,7 @@ export async function startThreadFront(options: ThreadFrontOptions): Promise<Thr
     undefined,
     frontTls(config, tlsFilesOf(config.tls ?? {})),
     config.http.idleConnectionsMax,
+    options.http2,
   );
   front.identify({ ...host, health: new HealthRegistry(), ownNames: ownNamesOf(config), tracer: tracing?.tracer });
   front.offerRaw(options.handle, options.admitsForeign);

@@ -24,6 +24,7 @@ import type { Instance } from '../view/instance.js';
 import { selectionOf, type ServiceRoute, Services } from '../view/services.js';
 import type { Callee } from './callee.js';
 import type { AttemptResult, Carrier, Failure, Running } from './carrier.js';
+import { GrpcCalls } from './grpc-calls.js';
 import { type CallOptions, Limits } from './limits.js';
 import { noMember, unanswered } from './refusals.js';
 
@@ -53,6 +54,8 @@ export interface CallerOptions {
 
 export class Caller {
   private readonly services = new Services();
+  /** gRPC has routers of its own, because an instance's two ports may fail apart. */
+  private readonly grpcServices = new Services();
   private readonly waiting = new PendingAttempts();
   private readonly transfers = new Transfers();
   private strandedTimer: NodeJS.Timeout | undefined;
@@ -66,6 +69,7 @@ export class Caller {
 
   update(view: ClusterView): void {
     this.services.update(view);
+    this.grpcServices.update(view);
     for (const callee of this.awaitedUntilMs.keys())
       if (this.usable(callee).length > 0) this.awaitedUntilMs.delete(callee);
     if (!this.waiting.isEmpty) this.waiting.update([...view.members.values()], view.braked);
@@ -101,6 +105,12 @@ export class Caller {
       const choice = isFinal ? first : choose(selection.excluded);
       return choice.kind === 'member' ? (route.instances.get(choice.nodeId) ?? null) : null;
     });
+  }
+
+  grpcCallsTo(callee: Callee): GrpcCalls {
+    const { settings, view } = this.options;
+    const route = this.grpcServices.of(callee.service, view());
+    return new GrpcCalls(callee, route, { zone: settings.zone, random, moment: () => this.moment() });
   }
 
   /** All known instances, by node id. */

@@ -1,8 +1,9 @@
-/** A resolver for `@grpc/grpc-js` that follows the client's view. gRPC keeps the connections, and takes turns among them. */
+/** A resolver for `@grpc/grpc-js` that follows the client's view. It lists the instances, and `grpc-balancer.ts` chooses among them. */
 import type { Callee } from '../call/callee.js';
 import type { Caller } from '../call/caller.js';
 import type { Changes } from '../view/changes.js';
 import { type Instance, rpcUrlOf } from '../view/instance.js';
+import { type Balancing, type Endpoint, type Outcome, POLICY, registerGrpcBalancer } from './grpc-balancer.js';
 
 /** The part of `@grpc/grpc-js` that is used. */
 export interface Grpc {
@@ -10,14 +11,11 @@ export interface Grpc {
 }
 
 export interface ResolverParts {
-  readonly caller: Pick<Caller, 'usable' | 'pick' | 'noMember'>;
+  readonly caller: Pick<Caller, 'usable' | 'pick' | 'noMember' | 'grpcCallsTo'>;
   readonly changes: Changes;
   readonly calleeOf: (name: string, tags: Readonly<Record<string, string>>) => Callee;
 }
 
-type Outcome<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly error: { readonly code: number; readonly details: string } };
 type Listener = (
   endpoints: Outcome<object[]>,
   attributes: object,
@@ -30,7 +28,7 @@ interface Target {
 
 const UNAVAILABLE = 14;
 /** Without it, gRPC would send all calls to the first instance. */
-const ROUND_ROBIN = { ok: true, value: { loadBalancingConfig: [{ round_robin: {} }], methodConfig: [] } } as const;
+const SERVICE_CONFIG = { ok: true, value: { loadBalancingConfig: [{ [POLICY]: {} }], methodConfig: [] } } as const;
 
 export function registerGrpcResolver(grpc: Grpc, parts: ResolverParts): void {
   const { experimental } = (grpc ?? {}) as { experimental?: object };
@@ -41,8 +39,15 @@ export function registerGrpcResolver(grpc: Grpc, parts: ResolverParts): void {
   class MusterResolver extends Resolver {
     constructor(target: Target, listener: Listener, options: Readonly<Record<string, unknown>>) {
       const [name = '', query] = target.path.split('?', 2);
-      const config = options['grpc.service_config'] === undefined ? ROUND_ROBIN : null;
-      super(parts, parts.calleeOf(name, Object.fromEntries(new URLSearchParams(query))), (found) => {
+      const config = options['grpc.service_config'] === undefined ? SERVICE_CONFIG : null;
+      const callee = parts.calleeOf(name, Object.fromEntries(new URLSearchParams(query)));
+      const calls = parts.caller.grpcCallsTo(callee);
+      const endpointOf = (instance: Instance): Endpoint => ({
+        addresses: [socketAddressOf(instance)],
+        nodeId: instance.nodeId,
+        calls,
+      });
+      super(parts, callee, (found) => {
         if (!(found instanceof Error)) return listener({ ok: true, value: found.map(endpointOf) }, {}, config, '');
         // gRPC needs both answers. After an error alone it goes on calling its previous instances, and after an empty
         // list alone it lets new calls wait until their deadline.
@@ -55,6 +60,7 @@ export function registerGrpcResolver(grpc: Grpc, parts: ResolverParts): void {
       return path.split('?', 1)[0] ?? '';
     }
   }
+  registerGrpcBalancer(experimental as unknown as Balancing);
   grpc.experimental.registerResolver('muster', MusterResolver as never);
 }
 
@@ -97,7 +103,10 @@ class Resolver {
 
   private poll(isDue: boolean): void {
     const instances = this.parts.caller.usable(this.callee);
-    const addresses = instances.map(addressOf).toSorted().join(' ');
+    const addresses = instances
+      .map((instance) => `${instance.nodeId} ${addressOf(instance)}`)
+      .toSorted()
+      .join(' ');
     if (
       this.stop === null ||
       addresses === this.lastEmitted ||
@@ -111,8 +120,8 @@ class Resolver {
 
 const addressOf = (instance: Instance): string => rpcUrlOf(instance) ?? instance.url;
 
-function endpointOf(instance: Instance): object {
+function socketAddressOf(instance: Instance): Endpoint['addresses'][number] {
   const { hostname, port, protocol } = new URL(addressOf(instance));
   const host = hostname.replace(/^\[|\]$/g, '');
-  return { addresses: [{ host, port: Number(port) || (protocol === 'https:' ? 443 : 80) }] };
+  return { host, port: Number(port) || (protocol === 'https:' ? 443 : 80) };
 }
