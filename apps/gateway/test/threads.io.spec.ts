@@ -84,6 +84,16 @@ beforeAll(async () => {
 });
 afterAll(() => world.close());
 
+test('both threads proxy, keep an API key to themselves, and are counted together', async () => {
+  let inMainThread = 0;
+  gateway.app.getHttpServer().on('request', () => (inMainThread += 1));
+  for (const answer of await atBoth('/shop', withKey)) expect(await text(answer)).toBe('ci no proof');
+  expect(inMainThread).toBe(1);
+  await metricIs('gateway_requests_total{service="consumer",outcome="2xx"} 2');
+  await metricIs('gateway_request_duration_seconds_count{service="consumer"} 2');
+  expect(await json(await ask('/cluster/routes', withKey))).toMatchObject({ members: [{ answered: 2 }] });
+});
+
 test('both threads speak HTTP/2 by ALPN, and check its callers as they do others', async () => {
   const { ca, cert, key } = tls;
   const askByHttp2 = async (path: string, headers = {}, options: object = { ca, cert, key }): Promise<unknown> => {
@@ -102,16 +112,6 @@ test('both threads speak HTTP/2 by ALPN, and check its callers as they do others
   expect(await inTurn('/cluster/routes', withKey)).toBe('200,200');
   expect(await inTurn('/shop', withKey, { ca })).toBe('403,403');
   expect(await inTurn('/cluster/routes', withKey, { ca })).toBe('403,403');
-});
-
-test('both threads proxy, keep an API key to themselves, and are counted together', async () => {
-  let inMainThread = 0;
-  gateway.app.getHttpServer().on('request', () => (inMainThread += 1));
-  for (const answer of await atBoth('/shop', withKey)) expect(await text(answer)).toBe('ci no proof');
-  expect(inMainThread).toBe(1);
-  await metricIs('gateway_requests_total{service="consumer",outcome="2xx"} 2');
-  await metricIs('gateway_request_duration_seconds_count{service="consumer"} 2');
-  expect(await json(await ask('/cluster/routes', withKey))).toMatchObject({ members: [{ answered: 2 }] });
 });
 
 test('the limit on requests holds for both threads together', async () => {

@@ -81,14 +81,12 @@ export async function measureCost(stage: Stage, service: string, rounds: number)
       unit: 'count',
       ...spread(rates),
     })),
-    ...runners
-      .slice(1)
-      .map(({ name, rates }) => ({
-        case: name,
-        metric: 'ours to this',
-        unit: 'ratio',
-        ...spread(rates.map((theirs, round) => (ours[round] ?? 0) / theirs)),
-      })),
+    ...runners.slice(1).map(({ name, rates }) => ({
+      case: name,
+      metric: 'ours to this',
+      unit: 'ratio',
+      ...spread(rates.map((theirs, round) => (ours[round] ?? 0) / theirs)),
+    })),
     { ...ofStreams, metric: 'memory before', value: beforeBytes / 2 ** 20 },
     { ...ofStreams, metric: 'memory with them', value: afterBytes / 2 ** 20 },
   ];

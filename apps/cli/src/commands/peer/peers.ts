@@ -70,17 +70,7 @@ async function runOne(
   const data = options.data === undefined ? [] : ['--data', options.data];
   const child = spawn(
     process.execPath,
-    [
-      ...programs.nodeArgs,
-      programs.pathOf('cli'),
-      'peer',
-      name,
-      '--port',
-      String(port),
-      ...join,
-      ...data,
-      '--json',
-    ],
+    [...programs.nodeArgs, programs.pathOf('cli'), 'peer', name, '--port', String(port), ...join, ...data, '--json'],
     { cwd: context.cwd, env: childEnvironment(context.env), detached: true, stdio: ['pipe', 'pipe', 'pipe'] },
   );
   const print = (text: string): void =>

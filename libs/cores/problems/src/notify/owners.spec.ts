@@ -38,7 +38,7 @@ function company() {
   let [state, nowUnixMs] = [EMPTY_PROBLEM_STATE, T0];
   const after = (edits: ProblemEdit[], isAnswerLost = false): string[] => {
     [state, nowUnixMs] = [edited(state, edits), nowUnixMs + 120_000];
-    const groups = [groupIn('orders', { members: ['web-1'] })];
+    const groups = [groupIn('stuck', { members: ['web-1'] })];
     const routing = new Routing([], state, { members: [...world.members.values()], groups, nowUnixMs });
     const findOwners = routing.findOwners.bind(routing);
     const notifications = dueNotifications(state, 'am', { ...SETTINGS, nowUnixMs, isRouting: true, findOwners });
