@@ -159,3 +159,44 @@ test('an outage that begins in the first minute of a quiet service stays critica
   fail(300, 'TypeError');
   expect(world.told.map(({ severity }) => severity)).toEqual(['critical']);
 });
+
+describe('a member that is leaving, and that a caller still holds a connection to,', () => {
+  const ORDERS = 'http://orders:80';
+  const listTold = (): string[] => [...new Set(world.told.map(({ key }) => key))];
+  const setCallsFailing = (isFailing: boolean): void =>
+    world.change('web', {
+      calls: () => [{ to: ORDERS, ms: 5, ...(isFailing && { failure: { class: 'remote', code: '500' } }) }],
+    });
+
+  /** Starts a good version, while the members of the version before fail and take their time to end. */
+  function replaceSlowly(): void {
+    const old = [...world.members.values()].filter(({ service }) => service === 'orders').map(({ nodeId }) => nodeId);
+    world.deploy('orders', '1.0.0', { keepsOld: true });
+    for (const nodeId of old) world.set(nodeId, 'LEAVING');
+    world.change('orders', { ownFailure: ({ nodeId }) => (old.includes(nodeId) ? bug('TypeError') : undefined) });
+    world.run(60);
+    for (const nodeId of old) world.stop(nodeId, 'LEFT');
+    setCallsFailing(false);
+    world.run(90);
+  }
+
+  beforeEach(() => {
+    for (const service of ['web', 'orders']) world.deploy(service, '1.1.0');
+    setCallsFailing(false);
+    world.run(60);
+  });
+
+  test('keeps the blame for the failures of that caller', () => {
+    world.change('orders', { ownFailure: () => bug('TypeError') });
+    setCallsFailing(true);
+    world.run(30);
+    replaceSlowly();
+    expect(listTold()).toEqual(['service/orders']);
+    expect(world.open).toEqual([]);
+  });
+
+  test('opens no problem if no caller fails', () => {
+    replaceSlowly();
+    expect(listTold()).toEqual([]);
+  });
+});

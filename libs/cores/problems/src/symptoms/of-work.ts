@@ -96,7 +96,8 @@ export function tallyRequests(members: readonly Watched[], facts: Facts, withinM
 }
 
 export function findWorkSymptoms(service: Service, context: Context): WorkSymptom[] {
-  const inWindow = findInWindow(service, context);
+  const answering = service.expected.filter((member) => isAnswering(member) || hangsBehindCheck(member, context.facts));
+  const inWindow = findInWindow(service, answering, context);
   // A small share of own errors may go on through an outage, so only its account can say that it has ended.
   const gradual = findGradualFailures(service, inWindow, context).filter(({ route, failures, loss }) =>
     mayLoseWork(
@@ -105,7 +106,18 @@ export function findWorkSymptoms(service: Service, context: Context): WorkSympto
       context,
     ),
   );
-  return [...inWindow, ...gradual];
+  return [...inWindow, ...gradual, ...findOfRetiringMembers(service, context)];
+}
+
+/**
+ * Callers that do not ask Muster keep their connections to a member that is leaving or drained. Its failures open no
+ * problem, but they explain those of such callers, which would otherwise be blamed themselves.
+ */
+function findOfRetiringMembers(service: Service, context: Context): WorkSymptom[] {
+  if (service.all.length === service.expected.length) return [];
+  const expected = new Set(service.expected);
+  const retiring = service.all.filter((member) => !expected.has(member) && member.excluded === undefined);
+  return findInWindow(service, retiring, context).map((symptom) => ({ ...symptom, isMaterial: false }));
 }
 
 /**
@@ -132,9 +144,8 @@ const isUnrouted = (route: string, service: string, facts: Facts): boolean =>
 const hangsBehindCheck = (member: Watched, facts: Facts): boolean =>
   member.status === 'DEGRADED' && getFreshReport(member, facts)?.routes.some(isUnseenHang) === true;
 
-function findInWindow(service: Service, context: Context): WorkSymptom[] {
+function findInWindow(service: Service, answering: readonly Watched[], context: Context): WorkSymptom[] {
   const { facts } = context;
-  const answering = service.expected.filter((member) => isAnswering(member) || hangsBehindCheck(member, facts));
   const reportsByMember = answering.map((member) =>
     listFailingRoutes(member, facts)
       .filter((route) => mayLoseWork(route, service, context))
