@@ -98,6 +98,7 @@ const RESULTS: Record<PartName, BenchResult[]> = {
   ],
   corpus: [
     value('shop', 'cause: wrong', 1),
+    sample('all pairs', 'until a page that is due', 8, { n: 70 }),
     ...Object.entries({
       enough: 80,
       'cause: right': 85,

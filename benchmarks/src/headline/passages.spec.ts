@@ -26,10 +26,22 @@ describe('the passages of the headline run', () => {
     ['agent', 'Muster adds 30 MiB, Sentry 60, and dd-trace 90.'],
     ['scale', 'median, longest of 9 | 1.2 s, 2.4 s |'],
     ['corpus', '| 100 | 80 | 5 | 9 | 4 | 2 |'],
-    ['summary', '| `kill -9` to DOWN | 0.25 s | serf 0.8.2: 7.0 s |'],
-    ['agent-cost', '43% more CPU for a Kafka record, the worst of five loads (Sentry without tracing: 83%).'],
-    ['agent-cost', 'For one query, it costs 20% (40%), and 30 MiB'],
-    ['size', 'With 10,000 simulated members, the busiest coordinator takes 50% of a core and 500 MiB'],
+    ['time-to-detect', '| Its process is killed. | 0.05 s | 0.25 s |'],
+    ['time-to-detect', 'medians of 9 trials with release 9.0.0. In the same run, serf 0.8.2 took 7.0 s'],
+    [
+      'replay',
+      '100 recorded failures with release 9.0.0, the first message named the cause well enough to act on for 80.',
+    ],
+    ['replay', 'rightly paged for 70 of the failures, after 8.0 s in the median. It rated 5 others too low'],
+    [
+      'agent-cost',
+      'release 9.0.0, a service uses 30 MiB more memory, and a request that makes one query takes 20% more',
+    ],
+    ['agent-cost', 'Sentry without tracing adds 40% to that request.'],
+    ['agent-cost', 'is a Kafka record, where it adds 43% and Sentry adds 83%'],
+    ['gateway-cost', 'forwards 4,300 requests for each second of CPU time'],
+    ['gateway-cost', 'forwards 8,600, HAProxy 13,000 and nginx 17,000'],
+    ['size', '10,000 simulated members, the busiest coordinator of release 9.0.0 takes 50% of a core and 500 MiB'],
     ['conditions', 'Release 9.0.0 (commit abcdef12), on 2 cores of Intel Xeon, with Node 24.1.0.'],
     ['conditions', 'load average was 0.2 to 3.5'],
     ['conditions', 'The Consul beside Muster is 1.7.3, of 2020.'],
@@ -46,7 +58,16 @@ describe('the passages of the headline run', () => {
     const { report } = MADE_UP.agent;
     const results = report.results.map((row) => (row.peer === 'Sentry' ? { ...row, value: -0.5, p50: -0.5 } : row));
     const all = { ...MADE_UP, agent: { ...MADE_UP.agent, report: { ...report, results } } };
-    expect(passagesOf(all)['agent-cost']).toContain('(Sentry without tracing: too little to measure)');
+    expect(passagesOf(all)['agent-cost']).toContain('Sentry adds too little to measure');
+  });
+
+  it('names the small request once if it is also the worst case', () => {
+    const { report } = MADE_UP.agent;
+    const results = report.results.map((row) => (row.case === 'one query' ? { ...row, value: 99, p50: 99 } : row));
+    const all = { ...MADE_UP, agent: { ...MADE_UP.agent, report: { ...report, results } } };
+    expect(passagesOf(all)['agent-cost']).toMatch(
+      /99% more CPU time.* That is the agent's worst case among five kinds of work$/,
+    );
   });
 
   it.each(['detection', 'leases', 'programs', 'overload', 'agent'] as const)('refuses %s without its peers', (name) => {

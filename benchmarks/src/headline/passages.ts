@@ -1,4 +1,4 @@
-/** The text for every marker: the table of each part, and the passages that draw on several reports. */
+/** The text for every marker: the table of each part, and the passages that say the main figures in plain words. */
 import { MEMORY, readFigure, SHARE, USUAL_LOADS } from '../wide/agent-figures.js';
 import { peerName, range, rounded, rowOf, seconds, table, typical, whole } from './figures.js';
 import { type Measurement, type Measurements, PART_NAMES } from './parts.js';
@@ -27,48 +27,81 @@ function conditions(all: Measurements): string {
   ].join(' ');
 }
 
-function summary(all: Measurements): string {
-  const down = (title: string): string => seconds(typical(rowOf(all.detection.report, title, 'to DOWN')));
-  const serf = rowOf(all.detection.report, '', 'to member-failed', 'serf');
-  const rate = (name: string): string => rounded(typical(proxyRate(all.proxy.report, name)));
-  return table(
-    [`medians, release ${releaseOf(all)}`, 'Muster', 'in the same run'],
+function timeToDetect({ detection: { release, report } }: Measurements): string {
+  const timesOf = (title: string): string[] =>
+    ['to no traffic', 'to DOWN'].map((metric) => seconds(typical(rowOf(report, title, metric))));
+  const serf = rowOf(report, '', 'to member-failed', 'serf');
+  const times = table(
+    ['what happens to an instance', 'it gets no more requests after', 'it is declared DOWN after'],
     [
-      ['`kill -9` to DOWN', down('kill -9, host up'), `${peerName(serf)}: ${seconds(typical(serf))}`],
-      ['lost host to DOWN', down('host gone, 1 s beats'), '–'],
-      [
-        'proxied requests per CPU second',
-        rate('our gateway'),
-        `http-proxy-3: ${rate('http-proxy-3')}; nginx: ${rate('nginx')}`,
-      ],
+      ['Its process is killed.', ...timesOf('kill -9, host up')],
+      ['Its container is killed, and its address is gone.', ...timesOf('kill -9, address gone')],
+      ['Its host is lost.', ...timesOf('host gone, 1 s beats')],
     ],
+  );
+  return (
+    `${times}\n\nThese are medians of ${serf.n} trials with release ${release}. ` +
+    `In the same run, ${peerName(serf)} took ${seconds(typical(serf))} to declare a killed process dead.`
   );
 }
 
-/** Quotes the load to which the agent adds the largest share, and a small request. */
-function agentCost({ agent: { report } }: Measurements): string {
+function replay({ corpus: { release, report } }: Measurements): string {
+  const [enough, pages] = [
+    rowOf(report, 'all pairs', 'enough'),
+    rowOf(report, 'all pairs', 'until a page that is due'),
+  ];
+  return (
+    `In a replay of ${enough.n} recorded failures with release ${release}, ` +
+    `the first message named the cause well enough to act on for ${typical(enough)}. ` +
+    `Muster rightly paged for ${pages.n} of the failures, after ${seconds(typical(pages))} in the median. ` +
+    `It rated ${typical(rowOf(report, 'all pairs', 'severity: too low'))} others too low`
+  );
+}
+
+/** Quotes a small request, and the load to which the agent adds the largest share. */
+function agentCost({ agent: { release, report } }: Measurements): string {
   const shareOf = (load: string): number => readFigure(report, load, SHARE, 'Muster');
   const worst = USUAL_LOADS.reduce((a, b) => (shareOf(b) > shareOf(a) ? b : a));
   const [small] = USUAL_LOADS;
   // A share within the difference of two bare processes is noise, and may even be negative.
-  const noise = Math.abs(readFigure(report, worst, SHARE, 'bare again'));
-  const ofPeer =
-    readFigure(report, worst, SHARE, 'Sentry') > noise ? agentShare(report, worst, 'Sentry') : 'too little to measure';
+  const ofSentry = (load: string): string =>
+    readFigure(report, load, SHARE, 'Sentry') > Math.abs(readFigure(report, load, SHARE, 'bare again'))
+      ? agentShare(report, load, 'Sentry')
+      : 'too little to measure';
+  const mebibytes = whole(readFigure(report, small, MEMORY, 'Muster'));
+  const ofSmall =
+    `With the agent of release ${release}, a service uses ${mebibytes} MiB more memory, ` +
+    `and a request that makes ${small} takes ${agentShare(report, small, 'Muster')} more CPU time. ` +
+    `Sentry without tracing adds ${ofSentry(small)} to that request.`;
+  if (worst === small) return `${ofSmall} That is the agent's worst case among five kinds of work`;
   return (
-    `${agentShare(report, worst, 'Muster')} more CPU for ${worst}, the worst of five loads ` +
-    `(Sentry without tracing: ${ofPeer}). ` +
-    `For ${small}, it costs ${agentShare(report, small, 'Muster')} (${agentShare(report, small, 'Sentry')}), ` +
-    `and ${whole(readFigure(report, small, MEMORY, 'Muster'))} MiB`
+    `${ofSmall} The agent's worst case among five kinds of work is ${worst}, ` +
+    `where it adds ${agentShare(report, worst, 'Muster')} and Sentry adds ${ofSentry(worst)}`
   );
 }
 
-function size({ scale: { report } }: Measurements): string {
-  const members = whole(membersOf(rowOf(report, '', 'gateway, memory')));
-  const { core, memory } = scaleCost(report, 'busiest coordinator');
-  return `With ${members} simulated members, the busiest coordinator takes ${core} of a core and ${memory}`;
+function gatewayCost({ proxy: { release, report } }: Measurements): string {
+  const rate = (name: string): string => rounded(typical(proxyRate(report, name)));
+  return (
+    `The gateway of release ${release} forwards ${rate('our gateway')} requests for each second of CPU time. ` +
+    `Node's http-proxy-3 forwards ${rate('http-proxy-3')}, HAProxy ${rate('HAProxy')} and nginx ${rate('nginx')}`
+  );
 }
 
-const COMBINED = { conditions, summary, 'agent-cost': agentCost, size };
+function size({ scale: { release, report } }: Measurements): string {
+  const members = whole(membersOf(rowOf(report, '', 'gateway, memory')));
+  const { core, memory } = scaleCost(report, 'busiest coordinator');
+  return `With ${members} simulated members, the busiest coordinator of release ${release} takes ${core} of a core and ${memory} of memory`;
+}
+
+const COMBINED = {
+  conditions,
+  'time-to-detect': timeToDetect,
+  replay,
+  'agent-cost': agentCost,
+  'gateway-cost': gatewayCost,
+  size,
+};
 
 export const PASSAGE_NAMES: readonly string[] = [...PART_NAMES, ...Object.keys(COMBINED)];
 
