@@ -2,7 +2,7 @@
  * The guide's two NestJS instances behind a real gateway, called by programs that others wrote: grpcurl, Python's
  * grpcio and curl. It installs grpcio.
  *
- * @minutes 3
+ * @minutes 1
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -21,10 +21,13 @@ class Prices {
 }
 class App {}
 
-const decorate = (name, decorator) =>
-  decorator(Prices.prototype, name, Object.getOwnPropertyDescriptor(Prices.prototype, name));
-decorate('get', GrpcMethod('Prices', 'Get'));
-Object.defineProperty(Prices.prototype, 'talk', decorate('talk', GrpcStreamMethod('Prices', 'Talk')));
+for (const [name, decorator] of [
+  ['get', GrpcMethod('Prices', 'Get')],
+  ['talk', GrpcStreamMethod('Prices', 'Talk')],
+]) {
+  const descriptor = Object.getOwnPropertyDescriptor(Prices.prototype, name);
+  Object.defineProperty(Prices.prototype, name, Reflect.decorate([decorator], Prices.prototype, name, descriptor));
+}
 Controller()(Prices);
 Module({ controllers: [Prices] })(App);
 
@@ -35,4 +38,4 @@ const options = {
   gracefulShutdown: true,
 };
 const app = await NestFactory.createMicroservice(App, { transport: Transport.GRPC, options });
-await app.enableShutdownHooks().listen();
+await app.enableShutdownHooks(['SIGTERM']).listen();

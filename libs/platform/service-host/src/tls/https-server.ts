@@ -34,10 +34,14 @@ export function httpsServer(options: HttpsServerOptions, listener: RequestListen
       socket.pause();
       socket.setTimeout(0).off('timeout', fail).off('error', fail);
       socket.unshift(first);
-      if (first[0] === HANDSHAKE) takeTls?.call(server, socket);
-      // The server's HTTP layer starts at `secureConnection`.
-      else server.emit('secureConnection', socket);
-      process.nextTick(() => socket.resume());
+      if (first[0] === HANDSHAKE) {
+        takeTls?.call(server, socket);
+        return process.nextTick(() => socket.resume());
+      }
+      // The server's HTTP layer starts at `secureConnection`. The socket resumes at once, because HTTP/2 pauses it
+      // again to read the first bytes itself, and would lose them to a later resume.
+      server.emit('secureConnection', socket);
+      socket.resume();
     });
   });
   return server;
