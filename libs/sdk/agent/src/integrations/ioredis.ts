@@ -24,6 +24,7 @@ const MESSAGES = [
   [/^Connection (?:in subscriber|is in monitoring) mode/, 'local'],
 ] as const;
 const CLUSTER_DOWN = /^(?:Too many Cluster redirections.*)?CLUSTERDOWN\b/;
+const OUT_OF_TRIES = /^Too many Cluster redirections/;
 const REDIRECTION = /^(?:MOVED|ASK|TRYAGAIN)\b/;
 const sent = privateSlot<Sent>();
 const topologies = privateSlot<Nodes>();
@@ -50,6 +51,8 @@ const BLOCKING_COMMAND: CallRule = { ...COMMAND, kind: 'open-ended' };
 class Sent {
   isSettled = false;
   private sentTo: string | undefined;
+  /** The latest unreachable node of a cluster for which the command has waited. */
+  private lostNode: string | undefined;
 
   constructor(
     command: Command,
@@ -77,6 +80,8 @@ class Sent {
   place(sentTo = this.sentTo): void {
     this.sentTo = sentTo;
     this.moveTo(this.nodes?.nodeOf(this.slot, sentTo));
+    const { target } = this.call;
+    if (this.nodes instanceof ClusterNodes && target.sockets()?.isUnreachable) this.lostNode = target.address;
   }
 
   private moveTo(address: string | undefined): void {
@@ -105,6 +110,8 @@ class Sent {
     if (REDIRECTION.test(reply) && !this.call.target.sockets()?.isUnreachable) return this.call.drop();
     nodes.isDown ||= CLUSTER_DOWN.test(reply);
     this.place();
+    // The last try may come just after a failover, when the slot has a healthy node again. That node has not cost the tries.
+    if (OUT_OF_TRIES.test(reply)) this.moveTo(this.lostNode);
     const sockets = this.call.target.sockets();
     if (sockets?.isUnreachable) this.call.end({ class: 'connect', code: String(sockets.failedWith), error });
     else if (CLUSTER_DOWN.test(reply)) this.call.end({ class: 'remote', code: 'CLUSTERDOWN', error });

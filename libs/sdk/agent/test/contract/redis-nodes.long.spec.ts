@@ -33,6 +33,7 @@ async function started(client: string, env: NodeJS.ProcessEnv, nodeCount: number
   await bare.process.kill();
   const beat = await program.beat((one) => idsIn(one).length === nodeCount && (one.results?.count ?? 0) > 0);
   expect(new Set(idsIn(beat)).size).toBe(1);
+  await program.prints('ready\n');
   expect(program.process.output).toContain(bare.process.output);
   return program;
 }
