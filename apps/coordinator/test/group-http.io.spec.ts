@@ -181,7 +181,7 @@ describe('when one goes or comes', () => {
     const age = async (): Promise<number> => {
       const { code, headers, body } = await ask(left, 'GET', '/cluster/status');
       expect([code, body['hasQuorum'], body['leaderId']]).toEqual([200, false, null]);
-      expect(Math.abs(Number(headers.get(READ_HEADERS.ageMs)) - Number(body['ageMs']))).toBeLessThan(500);
+      expect(Number(headers.get(READ_HEADERS.ageMs))).toBe(Math.round(Number(body['ageMs'])));
       return Number(headers.get(READ_HEADERS.ageMs));
     };
     const first = await age();

@@ -64,9 +64,10 @@ test('the kill of a leader loses no acknowledged change: the others have them al
   let isOver = false;
   const giving = [leader, one, other].map(async ({ url }, client) => {
     for (let turn = 0; !isOver; turn++) {
-      const done = await order(url, turn % 2 === 0 ? 'cordon' : 'uncordon', group.seats[client]?.nodeId ?? '');
+      const give = () => order(url, turn % 2 === 0 ? 'cordon' : 'uncordon', group.seats[client]?.nodeId ?? '');
+      // The client of the killed leader never gets an answer, so only the deadlines of the test itself count.
+      const done = await eventually('an answer', give, (answer) => answer !== null || isOver, 3 * LIMIT_MS);
       if (done?.changed === true) acknowledged.push(`${done.term}/${done.index}`);
-      else await new Promise((resolve) => setTimeout(resolve, 20));
     }
   });
   await eventually(

@@ -8,6 +8,7 @@ import {
   savedStateSchema,
   SIGNATURE_HEADER,
 } from '@muster/contracts';
+import { until } from '@muster/testing';
 import { raftUnavailable } from '../testing/fake-group.js';
 import { endFleet, fleet, SECRET } from '../testing/http-fleet.js';
 
@@ -142,8 +143,14 @@ test('a group that stays busy is said to be so in the end', async () => {
 
 test('who hands over still says so when the other one leads already', async () => {
   const { at } = await fleet();
-  // As long as it takes a follower to notice and to look twice.
-  at('c1').group.beforeTransferred = () => new Promise((resolve) => setTimeout(resolve, 150));
+  const follower = at('c2').group;
+  const findLeader = follower.leader.bind(follower);
+  let looks = 0;
+  follower.leader = () => (looks++, findLeader());
+  at('c1').group.beforeTransferred = async () => {
+    const before = looks;
+    await until('the follower has noticed the new leader, and has looked again', () => looks >= before + 2);
+  };
   expect(await at('c2').operate('POST', '/raft/transfer', { to: 'c3' })).toMatchObject({
     code: 200,
     body: { from: 'c1', leaderId: 'c3', tookMs: expect.any(Number) },

@@ -1,14 +1,11 @@
 /** A Redis that is full, and one whose primary is killed, while members beat, sessions are written and people are signed in. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Sessions } from '@muster/sessions';
 import { openStore, type SharedStore } from '@muster/shared-store';
 import { RedisGroup, whyNoRedisGroup } from '@muster/test-servers';
-import { failureOf, until } from '@muster/testing';
+import { eventually, failureOf, until } from '@muster/testing';
 import { type BackendGateway, backendGateway, BeatingMember, TIMEOUT_MS } from '../testing/backend-gateways.js';
 
 const WRITES = 200;
-/** Pause before the next write, since refusals are immediate. Milliseconds. */
-const AGAIN_MS = 10;
 const LIMIT_MS = 120_000;
 const BOB = { user: 'bob', claims: {} };
 const missing = whyNoRedisGroup();
@@ -30,12 +27,13 @@ class Writer {
 
   private async write(): Promise<void> {
     for (let at = 0; !this.isOver; at++) {
-      const isPut = await this.store.put(`key-${at}`, 'x').then(
-        () => true,
-        () => false,
-      );
-      if (isPut) this.confirmed.push(`key-${at}`);
-      else await sleep(AGAIN_MS);
+      const put = (): Promise<boolean> =>
+        this.store.put(`key-${at}`, 'x').then(
+          () => true,
+          () => false,
+        );
+      if (await eventually('a write is confirmed', put, (isPut) => isPut || this.isOver, LIMIT_MS))
+        this.confirmed.push(`key-${at}`);
     }
   }
 }

@@ -29,13 +29,12 @@ const snapshot = (index: number, leaderId: string | null): string =>
 const removed = (nodeId: string): string => JSON.stringify({ kind: 'removed', index: 1, term: 1, nodeId });
 
 /** A coordinator that pulses with the index that it has reached. */
-const coordinator = (index: () => number, leaderId: string | null, onStream = (): unknown => null) =>
+const coordinator = (index: () => number, leaderId: string | null) =>
   serve((response) => {
     const pulse = { kind: 'pulse', hasQuorum: leaderId !== null, leaderId, term: 1, pulses: [] };
     response.writeHead(200, { 'content-type': 'text/event-stream' }).write(`data: ${snapshot(index(), leaderId)}\n\n`);
     const pulses = setInterval(() => response.write(`data: ${JSON.stringify({ ...pulse, index: index() })}\n\n`), 100);
     response.once('close', () => clearInterval(pulses));
-    onStream();
   });
 
 /** Sends one snapshot at this index, and then refuses. */
@@ -139,12 +138,8 @@ test('a coordinator that is cut off is left for one that has a quorum', async ()
 });
 
 test('a coordinator with a quorum that lags is shown only once it has caught up', async () => {
-  let index = 90;
-  const lagging = await coordinator(
-    () => index,
-    'a',
-    () => setTimeout(() => (index = 100), 500),
-  );
+  let messageCount = 0;
+  const lagging = await coordinator(() => (++messageCount <= 5 ? 90 : 100), 'a');
   const reported = await watched([await ending(100), lagging], (all) => snapshotsIn(all).length === 2);
   expect(snapshotsIn(reported)).toEqual(['at 100', 'at 100']);
 });

@@ -33,11 +33,10 @@ test('what does not stop by itself is killed, and counted', async () => {
 });
 
 test('what stops by itself is waited for and not killed', async () => {
-  const { pid, startToken, ended, tell } = await child(
-    'process.stdin.once("data", () => setTimeout(() => process.exit(0), 200))',
-  );
+  const { pid, startToken, ended, tell } = await child('process.stdin.once("data", () => process.exit(0))');
+  const killedCount = untilGone(stateOf(pid, startToken), 600_000);
   tell();
-  expect(await untilGone(stateOf(pid, startToken))).toBe(0);
+  expect(await killedCount).toBe(0);
   expect(await ended).toEqual([0, null]);
 });
 

@@ -1,6 +1,6 @@
 /** Members that live and serve badly, and requests that last. */
 import { once } from 'node:events';
-import { get, type IncomingMessage } from 'node:http';
+import { get, type IncomingMessage, type ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { until } from '@muster/testing';
 import { memberOf } from '../../testing/members.js';
@@ -154,16 +154,24 @@ test('an upload that falls silent is cut, which is no fault of the member', asyn
 
 describe('an answer that pauses', () => {
   const pausing =
-    (type: string): Parameters<typeof upstream>[0] =>
-    (_, response) => {
+    (type: string): Handle =>
+    (_, response) =>
       response.setHeader('Content-Type', type).write('first');
-      setTimeout(() => response.end('late'), 600);
-    };
-  const limits = { bodyTimeoutMs: 100, upgradeIdleMs: 30_000 };
+  const limits = { bodyTimeoutMs: 100, upgradeIdleMs: 600_000 };
 
   test('goes on if it is an event stream', async () => {
-    const { proxy } = await shop([pausing('text/event-stream')], {}, limits);
-    expect(String((await proxy.ask('/shop')).body)).toBe('firstlate');
+    let stream: ServerResponse | undefined;
+    const streamsFirst: Handle = (request, response) => {
+      pausing(stream === undefined ? 'text/event-stream' : 'text/plain')(request, response);
+      stream ??= response;
+    };
+    const { proxy } = await shop([streamsFirst], {}, limits);
+    const answer = proxy.ask('/shop');
+    const begun = await until('the stream has begun', () => stream);
+    // An ordinary answer that began later is cut, so the stream's pause has outlasted that limit too.
+    await expect(proxy.ask('/shop')).rejects.toThrow('aborted');
+    begun.end('late');
+    expect(String((await answer).body)).toBe('firstlate');
   });
 
   test.each([

@@ -12,14 +12,13 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import type { Logger, LogRecord } from '@muster/contracts';
 import { until } from '@muster/testing';
 import fc from 'fast-check';
+import { afterNext, polls } from '../../testing/file-calls.js';
 import { unplacedId } from '../publish/record-id.js';
 import { FileFollower } from './file-follower.js';
 
@@ -57,7 +56,10 @@ class Scene {
       logger: this.logger,
       publish: async (records, signal) => {
         this.asked++;
-        while (this.publishFault?.() === true) await pause(2, undefined, { signal });
+        if (this.publishFault?.() === true) {
+          await until('the bus is back', () => signal.aborted || this.publishFault?.() !== true);
+          signal.throwIfAborted();
+        }
         this.acknowledged.push(...records);
       },
     });
@@ -71,6 +73,18 @@ class Scene {
 
   write(text: string): void {
     appendFileSync(this.path, text);
+  }
+
+  /** Rotated files are ordered by their times, and the clock of a file system is coarse. So this waits for it to move on. */
+  async rotateTo(path: string): Promise<void> {
+    const modifiedNs = (file: string): bigint => statSync(file, { bigint: true }).mtimeNs;
+    const clock = join(dirname(this.statePath), 'clock');
+    mkdirSync(dirname(clock), { recursive: true });
+    await until('the clock of the file system has moved on', () => {
+      writeFileSync(clock, 'tick');
+      return modifiedNs(clock) > modifiedNs(this.path);
+    });
+    renameSync(this.path, path);
   }
 
   messages(): string[] {
@@ -105,23 +119,6 @@ class Scene {
     await this.stop();
     rmSync(this.folder, { recursive: true });
   }
-}
-
-/** Does something once, between the next such call on any open file and its caller's next step. */
-async function afterNext(call: 'stat' | 'read', act: () => void): Promise<void> {
-  const handle = await open(import.meta.filename);
-  const prototype = Object.getPrototypeOf(handle) as Record<typeof call, (...args: unknown[]) => Promise<unknown>>;
-  await handle.close();
-  const original = prototype[call];
-  await new Promise<void>((resolve) => {
-    prototype[call] = async function (...args) {
-      prototype[call] = original;
-      const result = await original.apply(this, args);
-      act();
-      resolve();
-      return result;
-    };
-  });
 }
 
 let scene: Scene;
@@ -169,7 +166,7 @@ test('a writer that goes on for a while in the file that was renamed is read to 
   scene.write('new\n');
   for (let count = 2; count <= 6; count++) {
     // Many polls later, but before the file has been quiet for long enough.
-    await pause(20);
+    await polls(4);
     appendFileSync(`${scene.path}.1`, `late ${count}\n`);
     await until('it is read', () => scene.acknowledged.length >= count);
   }
@@ -213,12 +210,10 @@ test('two rotations while nobody was following lose nothing', async () => {
   expect(await scene.allOf(1)).toEqual(['one']);
   await scene.stop();
   scene.write('two\n');
-  await pause(15);
-  renameSync(scene.path, `${scene.path}.1`);
+  await scene.rotateTo(`${scene.path}.1`);
   scene.write('three\n');
-  await pause(15);
   renameSync(`${scene.path}.1`, `${scene.path}.2`);
-  renameSync(scene.path, `${scene.path}.1`);
+  await scene.rotateTo(`${scene.path}.1`);
   scene.write('four\n');
   scene.start();
   expect(await scene.allOf(4)).toEqual(['one', 'two', 'three', 'four']);
@@ -278,11 +273,9 @@ test.each([
   await scene.drained();
   await scene.stop();
   scene.write('two\n');
-  renameSync(scene.path, join(scene.folder, older));
-  await pause(15);
+  await scene.rotateTo(join(scene.folder, older));
   scene.write('three\n');
-  renameSync(scene.path, join(scene.folder, newer));
-  await pause(15);
+  await scene.rotateTo(join(scene.folder, newer));
   writeFileSync(join(scene.folder, 'app-other.log'), 'of another program\n');
   scene.write('four\n');
   scene.start();
@@ -461,14 +454,13 @@ test('whatever order of writes, rotations, truncations and restarts: every line 
             expected.push(`line ${count}`);
           } else if (act === 'half') {
             at.write(`line ${++count} `);
-            await pause(3);
+            await polls(2);
             at.write(`is whole\n`);
             expected.push(`line ${count} is whole`);
           } else if (act === 'rotate' && existsSync(at.path)) {
             // A file that appears and is rotated between two polls is never followed.
             await until('the path is followed', () => existsSync(at.statePath));
-            await pause(12);
-            renameSync(at.path, `${at.path}.${++rotations}`);
+            await at.rotateTo(`${at.path}.${++rotations}`);
           } else if (act === 'truncate' && existsSync(at.path)) {
             // What is cut off before it was read is lost to everybody.
             await at.allOf(expected.length);

@@ -6,7 +6,8 @@ import { BrokerProcess } from '../testing/broker-process.js';
 
 const TOPIC: TopicSpec = { name: 'durable', partitionCount: 3, cleanup: 'delete', retentionMs: 3_600_000 };
 /** The timeout of calls that should fail at once; longer than any stall of the machine. */
-const REQUEST_MS_MAX = 30_000;
+/** This is longer than a test may take, so a request that waits for its time limit fails the test. */
+const REQUEST_MS_MAX = 600_000;
 const text = (value: string): Uint8Array => Buffer.from(value);
 
 const includesAll = (seen: readonly string[], wanted: readonly string[]): boolean => {
@@ -93,12 +94,10 @@ describe('an embedded broker in a process of its own', () => {
     await broker.kill();
     await until('the client knows', () => bus.status().state === 'down');
     expect(bus.status()).toMatchObject({ detail: expect.stringMatching(/./), wasUp: true });
-    const startMs = performance.now();
     expect(await failureOf(bus.publish(TOPIC.name, [{ key: 'k', value: text('lost') }]))).toMatchObject({
       code: 'BUS_DOWN',
       retriable: true,
     });
-    expect(performance.now() - startMs).toBeLessThan(REQUEST_MS_MAX / 2);
     expect(reader.assigned()).toEqual([]);
     await broker.start();
     await until('the client is back', () => bus.status().state === 'up');

@@ -81,11 +81,10 @@ describe('a bus on Kafka', () => {
       (detail) => detail.includes('ECONNREFUSED'),
     );
     expect(bus.status().wasUp).toBe(false);
-    const patient = connect(port, 30_000);
+    // Its time limit is longer than a test may take, so only a refusal that does not wait for it passes.
+    const patient = connect(port, 600_000);
     await until('the patient one knows as well', () => patient.status().state === 'down');
-    const startMs = performance.now();
-    await failureOf(patient.publish('t', [{ key: 'k', value: text('x') }]));
-    expect(performance.now() - startMs).toBeLessThan(15_000);
+    expect(await failureOf(patient.publish('t', [{ key: 'k', value: text('x') }]))).toMatchObject({ code: 'BUS_DOWN' });
     expect(await failureOf(bus.ensureTopics([]))).toMatchObject({ code: 'BUS_DOWN', retriable: true });
     expect(reader.assigned()).toEqual([]);
     expect(reader.lag()).toBeNull();
@@ -93,14 +92,17 @@ describe('a bus on Kafka', () => {
 
   it('does not hang on a server that takes everything and says nothing', async () => {
     const silent = new FakeServer((socket) => socket.resume());
-    const bus = connect(await silent.listen(), 800);
-    const startMs = performance.now();
+    const port = await silent.listen();
+    // A bus with the default limit of 10 s asks first, so the shorter limit shows in the order of their failures.
+    let hasPatientFailed = false;
+    const patient = connect(port, 10_000);
+    void patient.publish('t', [{ key: 'k', value: text('x') }]).catch(() => (hasPatientFailed = true));
+    const bus = connect(port, 800);
     expect(await failureOf(bus.publish('t', [{ key: 'k', value: text('x') }]))).toMatchObject({
       code: 'BUS_DOWN',
       retriable: true,
     });
-    // By default it would be 10 s.
-    expect(performance.now() - startMs).toBeLessThan(9000);
+    expect(hasPatientFailed).toBe(false);
     await until('it is down', () => bus.status().state === 'down');
     await silent.close();
   });

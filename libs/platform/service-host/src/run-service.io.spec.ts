@@ -1,12 +1,15 @@
-import { createServer, type Server } from 'node:http';
+import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { httpSection, sections } from '@muster/config';
 import { Module } from '@nestjs/common';
 import { z } from 'zod';
+import { jumpingClock } from '../testing/jumping-clock.js';
 import { type ProcessPort, runService } from './run-service.js';
 import type { ServiceHost } from './service-host.js';
 import type { FrontHandlers } from './start-service.js';
 import { letFinish } from './stop-deadlines.js';
+
+const jumps = jumpingClock(import.meta);
 
 const schema = z.strictObject({ node: sections.node, log: sections.log, http: httpSection(0) });
 
@@ -112,18 +115,24 @@ test('a SIGTERM that comes from both systemd and a parent counts once', async ()
 
 test('a request with a deadline of its own outlasts the 10 s of a shutdown', async () => {
   let [url, hasExited] = ['', false];
+  const arrived = Promise.withResolvers<ServerResponse>();
   const { at, running } = await run({}, ({ httpUrl }) => (url = httpUrl), START_GRACE_MS, {
     raw: (_, response) => {
       letFinish(response, (stopMs) => stopMs + 600_000);
-      at.raise('SIGTERM');
-      setTimeout(() => response.end(hasExited ? 'too late' : 'in time'), 11_000);
+      arrived.resolve(response);
       return true;
     },
   });
   await running;
   const exited = at.exited.finally(() => (hasExited = true));
-  expect([await (await fetch(`${url}/export`)).text(), await exited]).toEqual(['in time', 0]);
-}, 60_000);
+  const answer = fetch(`${url}/export`).then((response) => response.text());
+  const response = await arrived.promise;
+  jumps.begin();
+  at.raise('SIGTERM');
+  await jumps.pass(11_000);
+  response.end(hasExited ? 'too late' : 'in time');
+  expect([await answer, await exited]).toEqual(['in time', 0]);
+});
 
 test('a wrong configuration: one line per problem, 78', async () => {
   const { at, running } = await run({ MUSTER_HTTP_PORT: 'http', MUSTER_NODE_ZONES: 'a' });

@@ -17,6 +17,7 @@ import {
   Res,
 } from '@nestjs/common';
 import { z } from 'zod';
+import { jumpingClock } from '../testing/jumping-clock.js';
 import { AppError } from './app-error.js';
 import { SERVICE_HOST, type ServiceHost } from './service-host.js';
 import { type RunningService, type ServiceDefinition, startService } from './start-service.js';
@@ -121,6 +122,8 @@ beforeEach(() => {
   gates.clear();
   leaving = async () => {};
 });
+const jumps = jumpingClock(import.meta);
+
 afterEach(async () => {
   await Promise.all(open.splice(0).map((service) => service.close()));
 });
@@ -401,8 +404,10 @@ describe('the end', () => {
     const service = await start();
     const answer = fetch(`${service.url}/slow`).then((response) => response.text());
     while (!gates.has('slow')) await new Promise((resolve) => setImmediate(resolve));
+    jumps.begin();
     const closing = service.close();
-    setTimeout(() => gates.get('slow')?.(), 2500);
+    await jumps.pass(2500);
+    gates.get('slow')?.();
     await expect(answer).resolves.toBe('done');
     await closing;
   });

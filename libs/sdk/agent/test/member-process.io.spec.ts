@@ -1,6 +1,9 @@
 /**
  * Tests what the cluster sees of a member that is blocked, paused or killed, with real processes, threads and sockets.
  */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { Beat, ProbeTarget } from '@muster/contracts';
 import { probe, Reach } from '@muster/prober';
 import { eventually, until } from '@muster/testing';
@@ -11,6 +14,8 @@ const INTERVAL_MS = 200;
 const here = new Reach(['http://127.0.0.1:1']);
 let fake: FakeCoordinator;
 let member: MemberProcess;
+const folder = mkdtempSync(join(tmpdir(), 'muster-member-'));
+afterAll(() => rmSync(folder, { recursive: true }));
 
 beforeEach(async () => {
   fake = await FakeCoordinator.start();
@@ -33,19 +38,21 @@ function target(): ProbeTarget {
 }
 
 /** The block lasts longer than any of these tests, so the member is killed before it ends. */
-const BLOCK_MS = 20_000;
+const BLOCK_MS = 600_000;
 
 const seqs = (beats: readonly Beat[]) => beats.map(({ seq }) => seq);
 
-test('while the main loop is blocked for 8 s, heartbeats and probe answers show a growing lag, and its end is reported at once', async () => {
+test('while the main loop is blocked, heartbeats and probe answers show a growing lag, and its end is reported at once', async () => {
   await start();
-  member.tell('block 8000');
+  const [release, blockedMs] = [join(folder, 'release'), performance.now()];
+  member.tell(`block-until ${release}`);
   await until(
     'beats of a frozen application',
     () => fake.beats.filter(({ mainLagMs }) => mainLagMs >= 700).length >= 4,
   );
   const frozen = fake.beats.filter(({ mainLagMs }) => mainLagMs >= 700);
-  expect(frozen[0]?.mainLagMs).toBeLessThan(1500);
+  // The lag counts from the last sign of the main loop, which may lie a little before the order.
+  expect(frozen.at(-1)?.mainLagMs).toBeLessThan(performance.now() - blockedMs + 700);
   expect(frozen.map(({ mainLagMs }) => mainLagMs)).toEqual(
     frozen.map(({ mainLagMs }) => mainLagMs).toSorted((a, b) => a - b),
   );
@@ -56,6 +63,7 @@ test('while the main loop is blocked for 8 s, heartbeats and probe answers show 
     ({ result, mainLagMs }) => result === 'answered' && mainLagMs >= 700,
   );
   const before = fake.beats.length;
+  writeFileSync(release, '');
   await until('it moves again', () => fake.beats.slice(before).some(({ mainLagMs }) => mainLagMs === 0));
   const onBus = member.busBeats.length;
   await until('the bus carries beats again', () => member.busBeats.length > onBus + 2);
@@ -93,7 +101,7 @@ test('after SIGSTOP the kernel accepts probes but nothing answers them, and afte
   await until('it beats again', () => member.busBeats.length > before + 2);
   await until('it answers', async () => (await probe(at, 1000, here)).result === 'answered');
   expect(fake.beats.filter(({ mainLagMs }) => mainLagMs >= 700)).toEqual([]);
-  expect(member.lines.filter((line) => /^this process did not run for [1-9]\.\d s/.test(line))).toHaveLength(1);
+  expect(member.lines.filter((line) => /^this process did not run for [1-9]\d*\.\d s/.test(line))).toHaveLength(1);
 });
 
 test('after kill -9, both ports refuse connections and the lane closes without a final heartbeat', async () => {

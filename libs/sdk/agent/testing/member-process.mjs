@@ -1,8 +1,9 @@
 /**
  * A member in a process of its own, from the last build: beats, answers HTTP, and does what it is told on standard
- * input (`block <ms>`, `block-before-beat <ms>`, `leave`, `kill-worker`, `bus fails|takes`). Tells on standard output
- * what happened, one JSON line each.
+ * input (`block <ms>`, `block-until <file exists>`, `block-before-beat <ms>`, `leave`, `kill-worker`,
+ * `bus fails|takes`). Tells on standard output what happened, one JSON line each.
  */
+import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createInterface } from 'node:readline';
 import { Agent } from '@muster/agent';
@@ -39,15 +40,17 @@ const agent = new Agent({
 await agent.start();
 say({ kind: 'started', incarnation: agent.incarnation, httpUrl: `http://127.0.0.1:${server.address().port}` });
 
-function block(forMs) {
+function block(forMs, isOver = () => true) {
   say({ kind: 'blocking' });
   // A busy loop would count only for the share of a processor that it gets.
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, forMs);
+  do Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, forMs);
+  while (!isOver());
 }
 
 async function obey(line) {
   const [order, value] = line.split(' ');
   if (order === 'block') block(Number(value));
+  if (order === 'block-until') block(20, () => existsSync(value));
   if (order === 'block-before-beat') beforeBeatMs = Number(value);
   if (order === 'bus') doesBusTake = value === 'takes';
   if (order === 'kill-worker') agent.engine.worker.terminate();

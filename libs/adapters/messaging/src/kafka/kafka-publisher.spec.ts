@@ -11,6 +11,9 @@ import { Refusals } from '../shared/refusals.js';
 import type { KafkaLink } from './kafka-link.js';
 import { KafkaPublisher } from './kafka-publisher.js';
 
+const { jest } = import.meta as unknown as { jest: typeof globalThis.jest };
+afterEach(() => void jest.useRealTimers());
+
 /** Long enough for a good request to end in time while the machine stands still for a second or two. */
 const REQUEST_MS_MAX = 5000;
 
@@ -60,6 +63,7 @@ const publisherOn = (link: KafkaLink): KafkaPublisher => new KafkaPublisher(link
 const GOOD_ANSWER_MS = 20;
 
 test('a topic whose broker hangs is cut off alone: requests to another topic that are under way end well', async () => {
+  jest.useFakeTimers();
   const answer = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, GOOD_ANSWER_MS));
   const { link, retired } = fakeLink((topic, cut) =>
     Promise.race([cut, topic === 'good' ? answer() : new Promise<void>(() => undefined)]),
@@ -67,8 +71,11 @@ test('a topic whose broker hangs is cut off alone: requests to another topic tha
   const publisher = publisherOn(link);
   const stuck = failureOf(publisher.publish('stuck', record));
   // One request to the other topic is under way at every moment, also when the stuck one is given up.
-  do await publisher.publish('good', record);
-  while (retired() === 0);
+  const keepPublishing = async (): Promise<void> => {
+    do await publisher.publish('good', record);
+    while (retired() === 0);
+  };
+  await Promise.all([keepPublishing(), jest.advanceTimersByTimeAsync(2 * REQUEST_MS_MAX)]);
   expect(await stuck).toMatchObject({
     code: 'BUS_TIMEOUT',
     message: expect.stringContaining('may or may not have been stored'),

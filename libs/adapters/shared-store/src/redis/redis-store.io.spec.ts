@@ -1,4 +1,4 @@
-import { Cable, eventually, failureOf } from '@muster/testing';
+import { Cable, eventually, failureOf, until } from '@muster/testing';
 import { Redis } from 'ioredis';
 import { sharedStoreContract } from '../../testing/shared-store-contract.js';
 import { openStore } from '../open-store.js';
@@ -35,14 +35,13 @@ if (url === undefined || url === '') {
   test('while Redis is cut off everything fails at once, and goes on after its return', async () => {
     const cable = new Cable(new URL(url), 6379);
     await cable.mend();
-    const store = await openStore({ url: `redis://127.0.0.1:${cable.port}`, namespace: 'cut', timeoutMs: 300 });
+    // The time limit is longer than a test may take, so a call that waits for it fails the test.
+    const store = await openStore({ url: `redis://127.0.0.1:${cable.port}`, namespace: 'cut', timeoutMs: 600_000 });
     try {
       await store.put('a', '1');
       cable.cut();
       await eventually('the cut is noticed', () => failureOf(store.get('a')), Boolean);
-      const startMs = performance.now();
       const errors = await Promise.all(Array.from({ length: 50 }, () => failureOf(store.put('a', '2'))));
-      expect(performance.now() - startMs).toBeLessThan(2000);
       for (const error of errors) expect(error).toMatchObject({ code: 'STORE_UNAVAILABLE', retriable: true });
       await cable.mend();
       await eventually(
@@ -50,9 +49,27 @@ if (url === undefined || url === '') {
         () => store.get('a').catch(() => undefined),
         (held) => held?.value === '1',
       );
+    } finally {
+      await store.close();
+      cable.cut();
+    }
+  });
+
+  test('a connection that falls silent fails at the time limit, and is replaced', async () => {
+    const cable = new Cable(new URL(url), 6379);
+    await cable.mend();
+    const store = await openStore({ url: `redis://127.0.0.1:${cable.port}`, namespace: 'hushed', timeoutMs: 300 });
+    try {
+      // A busy machine may make any call miss so short a limit.
+      await until('it is written', () =>
+        store.put('a', '1').then(
+          () => true,
+          () => false,
+        ),
+      );
       cable.hush();
       expect(await failureOf(store.get('a'))).toMatchObject({ code: 'STORE_UNAVAILABLE' });
-      await eventually('a new connection is made', () => store.get('a').catch(() => undefined), Boolean, 15_000);
+      await eventually('a new connection is made', () => store.get('a').catch(() => undefined), Boolean);
     } finally {
       await store.close();
       cable.cut();

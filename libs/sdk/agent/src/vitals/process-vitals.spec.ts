@@ -8,19 +8,14 @@ function burn(durationMs: number): void {
   while (performance.now() < endMs);
 }
 
-async function pause(durationMs: number): Promise<void> {
-  const endMs = performance.now() + durationMs;
-  await until('the pause is over', () => performance.now() >= endMs);
-}
-
 test('a blocked event loop is reported with a delay', async () => {
-  const delay = new LoopDelay();
-  // This is repeated, because a delay is missed before the first sample, which may be late on a busy machine.
-  await until('it was held up for more than 100 ms', async () => {
-    burn(300);
-    await pause(60);
-    return delay.take(0) > 100;
-  });
+  let ticks = 0;
+  const delay = new LoopDelay(() => ticks++);
+  await until('the measurement has begun', () => ticks > 0);
+  burn(300);
+  const ticksBefore = ticks;
+  await until('a tick has seen the stall', () => ticks > ticksBefore);
+  expect(delay.take(0)).toBeGreaterThan(100);
   expect(delay.take(700)).toBeGreaterThanOrEqual(700);
   delay.close();
 });
