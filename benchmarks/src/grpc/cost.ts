@@ -26,6 +26,15 @@ const begin = (session: ClientHttp2Session, path: string): ClientHttp2Stream =>
     })
     .end(MESSAGE);
 
+/** Resolves with the first message of a stream that stays open. */
+const openStream = (session: ClientHttp2Session, path: string): Promise<unknown> =>
+  new Promise((resolve, reject) => {
+    const refuse = (head: IncomingHttpHeaders): void => {
+      if ('grpc-status' in head) reject(new Error(`a stream was refused: ${String(head['grpc-message'])}`));
+    };
+    begin(session, path).on('data', resolve).on('response', refuse).on('trailers', refuse).on('error', reject);
+  });
+
 /** Returns the calls for each CPU second of the proxy's processes. */
 async function turn(session: ClientHttp2Session, path: string, pid: number): Promise<number> {
   const pids = processTree(pid);
@@ -66,9 +75,7 @@ export async function measureCost(stage: Stage, service: string, rounds: number)
   for (let count = 0; count < STREAMS.count; count += STREAMS.perConnection) {
     const session = open(gateway.url);
     await Promise.all(
-      Array.from({ length: STREAMS.perConnection }, () =>
-        once(begin(session, methodOf(service, 'Watch').path), 'data'),
-      ),
+      Array.from({ length: STREAMS.perConnection }, () => openStream(session, methodOf(service, 'Watch').path)),
     );
   }
   const afterBytes = memoryOf(gateway.pid).rssBytes;

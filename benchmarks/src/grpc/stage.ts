@@ -23,7 +23,10 @@ export class Stage {
     const routes = services.map((service) => ({ prefix: `/bench.${service}`, service, grpc: true, allow: 'anyone' }));
     const routesFile = join(server.home, 'routes.yaml');
     writeFileSync(routesFile, JSON.stringify({ routes }));
-    const { output } = await server.startOpen({ MUSTER_GATEWAY_ROUTES_FILE: routesFile });
+    const { output } = await server.startOpen({
+      MUSTER_GATEWAY_ROUTES_FILE: routesFile,
+      MUSTER_GATEWAY_STREAMS_MAX: '6000',
+    });
     const upLine = output.split('\n').find((line) => line.includes('"gateway is up"')) ?? '';
     return new Stage(server, (JSON.parse(upLine) as { pid: number }).pid);
   }

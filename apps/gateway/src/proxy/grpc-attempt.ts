@@ -9,7 +9,7 @@ import { addAbortSignal } from 'node:stream';
 import type { Span } from '@muster/base';
 import { CONNECT_TIMEOUT, ownShortageOf } from '@muster/net';
 import { httpStatusOfGrpc } from '@muster/routing';
-import { refuseGrpc } from '@muster/service-host';
+import { refuseGrpc, releaseListeners } from '@muster/service-host';
 import { withoutOwnCookies } from '../access/own-cookies.js';
 import type { Attempt, AttemptInput, AttemptResult } from './attempt-types.js';
 import { forwardedHeaders } from './forwarded-headers.js';
@@ -100,6 +100,7 @@ class GrpcAttempt implements Attempt, Waiter {
     stream.once('close', () => {
       place.release();
       this.onBroken(stream);
+      releaseListeners(stream);
     });
     this.call.sendTo({ stream, onTooLarge: () => this.finish({ kind: 'body-too-large' }) });
   }

@@ -37,7 +37,12 @@ export { errorResponse, type ErrorResponse } from './error-response.js';
 export { whyForeign } from './foreign-page.js';
 export { type FrontThreads, HttpFront, type RawHandler, type UpgradeHandler } from './http-front.js';
 export { refuseGrpc } from './http2/grpc-refusal.js';
-export { CONNECTION_WINDOW_BYTES, type Http2Options, sessionMegabytesFor } from './http2/http2-connections.js';
+export {
+  CONNECTION_WINDOW_BYTES,
+  type Http2Options,
+  releaseListeners,
+  sessionMegabytesFor,
+} from './http2/http2-connections.js';
 export { isGrpcCall, wasReset } from './http2/stream-request.js';
 export { StreamResponse } from './http2/stream-response.js';
 export { HostModule, SERVICE_CONFIG, SERVICE_ENV } from './host.module.js';

@@ -42,6 +42,14 @@ export const sessionMegabytesFor = (streamCount: number): number => Math.ceil(10
 /** A failed stream or connection closes, and its requests learn of that. Nothing is left to do here. */
 const ignore = (): void => undefined;
 
+/**
+ * Call this when a stream has closed. Node's handle keeps the stream alive until the next full garbage collection, and
+ * its listeners would keep all state of the request alive with it.
+ */
+export function releaseListeners(stream: Duplex): void {
+  stream.removeAllListeners().on('error', ignore);
+}
+
 export class Http2Connections {
   private readonly connections = new Map<Duplex, Connection>();
   private readonly sessionOptions: object;
@@ -103,6 +111,7 @@ export class Http2Connections {
       responses.delete(response);
       if (responses.size === 0) idle.rests(request.socket);
       own.noteClosed();
+      releaseListeners(stream);
     });
     const refusal = whyUnfit(request);
     if (refusal !== null) return refuse(response, refusal);
