@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { membersOfZone, NotifyingCluster, Service } from '@muster/test-cluster';
-import { freePort, Inbox, until } from '@muster/testing';
+import { eventually, freePort, Inbox, until } from '@muster/testing';
 import { parse } from 'yaml';
 import { repositoryFile } from './repository.js';
 
@@ -172,15 +172,13 @@ test(
     const { cluster, pager } = await startedWithAlertmanager(configureAsOnKubernetes, {
       MUSTER_NODE_TAGS: 'namespace=muster',
     });
-    const crowd = await cluster.gather([
+    const shop = await cluster.gather([
       { nodeId: 'tills-1', service: 'tills', zone: 'zone-a', tags: { namespace: 'shop' } },
-      ...[1, 2].map((at) => ({
-        nodeId: `wages-${at}`,
-        service: 'wages',
-        zone: 'zone-b',
-        tags: { namespace: 'finance', team: 'payroll' },
-      })),
     ]);
+    const tags = { namespace: 'finance', team: 'payroll' };
+    const crowd = await cluster.gather(
+      [1, 2].map((at) => ({ nodeId: `wages-${at}`, service: 'wages', zone: 'zone-a', tags })),
+    );
     const listHeard = (): string[] =>
       pager.received
         .map(({ text }) => JSON.parse(text) as Group)
@@ -190,12 +188,14 @@ test(
               `${receiver.split('/')[0]}: ${labels['problem'] ?? labels['alertname']} ${labels['severity']} ${status}`,
           ),
         );
-    const untilHeard = (line: string): Promise<unknown> => until(line, () => listHeard().includes(line), 60_000);
-    crowd.send({ kind: 'fail', nodeId: 'tills-1' });
+    const untilHeard = (line: string): Promise<unknown> => eventually(line, listHeard, (heard) => heard.includes(line), 60_000);
+    // The two faults differ, because two services that fail the same check would be one problem.
+    shop.child.kill('SIGKILL');
     await untilHeard('shop: service/tills critical firing');
     crowd.send({ kind: 'fail', nodeId: 'wages-1' });
     await untilHeard('finance: service/wages warning firing');
-    for (const { nodeId } of crowd.members) crowd.send({ kind: 'recover', nodeId });
+    crowd.send({ kind: 'recover', nodeId: 'wages-1' });
+    await cluster.gather(shop.members);
     await untilHeard('shop: service/tills critical resolved');
     await untilHeard('finance: service/wages warning resolved');
     await fetch(`${cluster.group.urls[0]}/cluster/notifications/test`, {
