@@ -47,6 +47,11 @@ onServer('several databases', () => {
       expect((await listed(name, '&attribute=paid=true&attribute=orderId=A-4711')).ids.toSorted()).toEqual(marked);
     }
 
+    expect(await fleet.get('a', '/logs/count?from=0&to=9000-01-01&steps=2')).toMatchObject({
+      count: 300,
+      counts: [300, 0],
+    });
+
     cables[1]?.cut();
     expect(await fleet.get('a', '/logs/count?consistency=quorum')).toMatchObject({
       count: 300,

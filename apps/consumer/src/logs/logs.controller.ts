@@ -1,19 +1,32 @@
 /** `GET /logs`, `GET /logs/count`, `GET /logs/services`, `GET /events`: what was stored. `GET /logs/databases`: where. */
-import { type ClusterEvent, logCountSchema, storedEventsSchema, storedLogsSchema } from '@muster/contracts';
+import {
+  type ClusterEvent,
+  logCountSchema,
+  type MissingParts,
+  storedEventsSchema,
+  storedLogsSchema,
+} from '@muster/contracts';
 import { Allow, ApiParameters, ApiRefusals } from '@muster/service-host';
 import { Controller, Get, Inject, Query, UseGuards } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
 import { z } from 'zod';
 import { accepted, answered } from '../query/answers.js';
 import { CallerGone } from '../query/caller-gone.js';
-import { type Parsed, parseEventPage, parseLogFilter, parseLogPage } from '../query/filters.js';
+import { type LogFilter, type Parsed, parseEventPage, parseLogFilter, parseLogPage } from '../query/filters.js';
 import { type ListOf, LogReader } from '../query/log-reader.js';
-import { CONSISTENCY, EVENT_FILTERS, LOG_FILTERS, PAGE, REFUSALS } from '../query/parameters.js';
+import { CONSISTENCY, EVENT_FILTERS, LOG_FILTERS, PAGE, REFUSALS, STEPS } from '../query/parameters.js';
+import { parsePeriods } from '../query/periods.js';
 import { withFixedTimes } from '../query/times.js';
 import { type Overview, overviewSchema } from '../sharding/schemas.js';
 import { Shards } from '../sharding/shards.js';
 import type { Consistency } from '../sharding/spread-query.js';
 import { GroupDatabaseGuard } from '../group/group-database.guard.js';
+
+interface LogCount {
+  readonly count: number;
+  readonly counts?: readonly number[];
+  readonly missing?: readonly MissingParts[] | undefined;
+}
 
 @Controller()
 @ApiRefusals(REFUSALS)
@@ -45,19 +58,26 @@ export class LogsController {
   @UseGuards(GroupDatabaseGuard)
   @Allow('reader')
   @ApiOperation({ operationId: 'countLogs', summary: 'How many stored log records match.' })
-  @ApiParameters(...LOG_FILTERS, CONSISTENCY)
+  @ApiParameters(...LOG_FILTERS, STEPS, CONSISTENCY)
   @ApiOkResponse({ description: 'the count', standardSchema: logCountSchema })
   async count(
-    @Query() { consistency, ...query }: Record<string, string>,
+    @Query() { consistency, steps, ...query }: Record<string, string>,
     @CallerGone() callerGone: AbortSignal,
-  ): Promise<{ count: number }> {
+  ): Promise<LogCount> {
     const filter = accepted(parseLogFilter(query));
     const wanted = accepted(parseConsistency(consistency));
-    return (
-      this.shards?.query.count(withFixedTimes(query, Date.now()), wanted, callerGone) ?? {
-        count: await answered(this.reader.count(filter, callerGone)),
-      }
-    );
+    const countOf = async (text: Record<string, string>, parsed: LogFilter): Promise<LogCount> =>
+      this.shards?.query.count(text, wanted, callerGone) ?? {
+        count: await answered(this.reader.count(parsed, callerGone)),
+      };
+    if (steps === undefined) return countOf(withFixedTimes(query, Date.now()), filter);
+    // One part after the other, so that a histogram takes only one turn at the database.
+    const parts: LogCount[] = [];
+    for (const { from, to } of accepted(parsePeriods(steps, filter)))
+      parts.push(await countOf({ ...query, from: from.toISOString(), to: to.toISOString() }, { ...filter, from, to }));
+    const counts = parts.map(({ count }) => count);
+    const { missing } = parts.find((part) => part.missing?.length) ?? {};
+    return { count: counts.reduce((sum, count) => sum + count), counts, missing };
   }
 
   @Get('logs/services')

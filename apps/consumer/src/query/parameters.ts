@@ -1,6 +1,7 @@
 /** The parameters of queries in OpenAPI. `filters.ts` parses them. */
 import { LOG_LEVELS, PARAMETER_SCHEMAS, queryParameter } from '@muster/contracts';
 import { EVENT_STATUSES, LIMIT_DEFAULT, LIMIT_MAX } from './filters.js';
+import { STEPS_MAX } from './periods.js';
 
 const { whole, text, words, form } = PARAMETER_SCHEMAS;
 
@@ -31,6 +32,11 @@ export const PAGE = [
   queryParameter('limit', `Items per page; default ${LIMIT_DEFAULT}`, whole(1, LIMIT_MAX)),
   queryParameter('cursor', '`nextCursor` of the page before', form('cursor')),
 ];
+export const STEPS = queryParameter(
+  'steps',
+  'Also counts so many equal parts of the period; needs `from` and `to`',
+  whole(1, STEPS_MAX),
+);
 export const CONSISTENCY = queryParameter(
   'consistency',
   'With several databases: `one` holder of each part answers (default), or a `quorum` of two',

@@ -1,8 +1,14 @@
 /** Feeds the history of performance, and runs its queries one at a time, in slices that leave room for heartbeats. */
 import { type Timer, TIMERS, type Timers } from '@muster/base';
-import { attributed, type PerformanceFacts, performanceOf, performanceOfProblem } from '@muster/charts';
+import {
+  attributed,
+  type PerformanceFacts,
+  performanceOf,
+  performanceOfProblem,
+  performanceOfServices,
+} from '@muster/charts';
 import type { PerformanceRequest } from '@muster/cluster-api';
-import type { Performance, Problem } from '@muster/contracts';
+import type { Performance, Problem, ServicesPerformance } from '@muster/contracts';
 import { AppError } from '@muster/service-host';
 import { Inject, Injectable, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
@@ -18,7 +24,7 @@ const WAITING_MAX = 16;
 export class PerformanceViews implements OnModuleInit, OnModuleDestroy {
   private timersInUse: Timer[] = [];
   /** Equal queries share an answer. */
-  private readonly waiting = new Map<string, Promise<Performance>>();
+  private readonly waiting = new Map<string, Promise<unknown>>();
   private last: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -53,12 +59,14 @@ export class PerformanceViews implements OnModuleInit, OnModuleDestroy {
     return this.answer(`${problem.openedAtUnixMs} ${problem.key}`, (facts) => performanceOfProblem(problem, facts));
   }
 
-  private async answer(
-    id: string,
-    query: (facts: PerformanceFacts) => Generator<void, Performance>,
-  ): Promise<Performance> {
+  ofServices(): Promise<ServicesPerformance> {
+    return this.answer('services', performanceOfServices);
+  }
+
+  /** Queries with the same `id` must be of the same kind. */
+  private async answer<T>(id: string, query: (facts: PerformanceFacts) => Generator<void, T>): Promise<T> {
     const shared = this.waiting.get(id);
-    if (shared !== undefined) return shared;
+    if (shared !== undefined) return shared as Promise<T>;
     if (this.waiting.size >= WAITING_MAX)
       throw new AppError('OVERLOADED', `${WAITING_MAX} queries for charts wait already: try again in a second`, {
         statusCode: 503,
@@ -69,7 +77,7 @@ export class PerformanceViews implements OnModuleInit, OnModuleDestroy {
     return answer;
   }
 
-  private async run(query: Generator<void, Performance>): Promise<Performance> {
+  private async run<T>(query: Generator<void, T>): Promise<T> {
     for (let untilMs = this.timers.nowMs() + SLICE_MS.least; ;) {
       const { done, value } = query.next();
       if (done) return value;

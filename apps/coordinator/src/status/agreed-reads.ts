@@ -103,6 +103,10 @@ export class AgreedReads implements ClusterReads {
     );
   }
 
+  servicesPerformance(request: ClusterRequest): Promise<object> {
+    return this.ratherAtLeader<object>(request, () => this.charts.ofServices());
+  }
+
   history(request: ClusterRequest): Promise<object> {
     const minutes = minutesOf(request.url);
     return this.reads.answer(request, () => {

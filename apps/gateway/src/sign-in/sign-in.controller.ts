@@ -18,6 +18,7 @@ const sessionSchema = z.object({
   expiresAtUnixMs: z.int().nullable(),
   hasPassword: z.boolean(),
 });
+const methodsSchema = z.object({ hasProvider: z.boolean() });
 const passwordChangeSchema = z.object({ password: z.string(), newPassword: z.string() });
 const REFUSED = {
   401: 'Nobody is signed in, or the credential is wrong.',
@@ -115,6 +116,14 @@ export class SignInController {
     if (current !== null) return reply.send(current);
     const message = 'nobody is signed in: POST /login, or send Authorization: Bearer and a token or an API key';
     return reply.status(401).send({ statusCode: 401, code: 'UNAUTHENTICATED', message });
+  }
+
+  @Get('api/session/methods')
+  @Allow('anyone')
+  @ApiOperation({ operationId: 'getSignInMethods', summary: 'Whether people can sign in through a provider.' })
+  @ApiOkResponse({ description: 'what the sign-in page offers', standardSchema: methodsSchema })
+  methods(): z.infer<typeof methodsSchema> {
+    return { hasProvider: this.signInHere.options.provider !== null };
   }
 
   @Post('api/session/password')

@@ -72,6 +72,10 @@ export class ViewReads implements ClusterReads {
     return this.passOn(request);
   }
 
+  servicesPerformance(request: ClusterRequest): Promise<object> {
+    return this.passOn(request);
+  }
+
   problems(request: ClusterRequest): Promise<object> {
     return this.passOn(request);
   }

@@ -53,6 +53,7 @@ export function overviewWithoutCoordinators(path: string, status: ClusterStatus,
     case '/cluster/recording':
       throw new AppError('CONFLICT', 'recordings need coordinators, and this cluster has none', { statusCode: 409 });
     case '/cluster/performance':
+    case '/cluster/performance/services':
       throw new AppError('CONFLICT', 'response times need coordinators, and this cluster has none', {
         statusCode: 409,
       });

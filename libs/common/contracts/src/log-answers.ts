@@ -33,4 +33,9 @@ const nextCursor = z.string().nullable();
 export const storedLogsSchema = z.object({ items: z.array(storedLogSchema), nextCursor, missing });
 /** `GET /events` at a consumer, in the same way. */
 export const storedEventsSchema = z.object({ items: z.array(clusterEventSchema), nextCursor });
-export const logCountSchema = z.object({ count: z.int().min(0), missing });
+export const logCountSchema = z.object({
+  count: z.int().min(0),
+  /** With `steps`: the count of each part of the period, oldest first. */
+  counts: z.array(z.int().min(0)).optional(),
+  missing,
+});

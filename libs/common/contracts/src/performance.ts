@@ -151,3 +151,24 @@ export const performanceSchema = z.object({
   uncounted: z.string().optional(),
 });
 export type Performance = z.infer<typeof performanceSchema>;
+
+export const serviceFiguresSchema = z.object({
+  name: z.string(),
+  /** The work of the last minute. */
+  recent: workFiguresSchema.extend({ perSecond: amount }),
+  /** The start of the first step. */
+  fromUnixMs: unixMs,
+  stepMs: amount,
+  /** The last 15 minutes. */
+  lines: performanceSchema.shape.lines.pick({ perSecond: true, failedShare: true }),
+  /** As in the answer for one service. Absent: no work is known to be missing. */
+  uncounted: z.string().optional(),
+});
+export type ServiceFigures = z.infer<typeof serviceFiguresSchema>;
+
+export const servicesPerformanceSchema = z.object({
+  /** Those that have reported work within 15 minutes, or have work that is not counted. By name, 200 at most. */
+  services: z.array(serviceFiguresSchema),
+  omittedCount: amount,
+});
+export type ServicesPerformance = z.infer<typeof servicesPerformanceSchema>;

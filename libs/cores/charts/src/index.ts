@@ -5,3 +5,4 @@ export { areChartsComplete, chooseChartsToKeep, performanceOfProblem } from './p
 export { type PerformanceFacts, performanceOf, type PerformanceQuery } from './performance/query.js';
 export { attributed } from './performance/time-split.js';
 export { type Codec, type Slot, TimeSeries } from './performance/time-series.js';
+export { performanceOfServices } from './performance/of-services.js';

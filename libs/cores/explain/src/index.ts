@@ -75,3 +75,4 @@ export { LIMIT_LASTING_MS, LIMIT_QUIET_MS, LimitLedger, type ReachedLimit, type 
 export { findLimit, formatLoss, type Limit, type LimitName, LIMITS } from './limits.js';
 export { adviseOnHindrance, formatHindrance } from './hindrances.js';
 export { exclusionRemedy } from './exclusions.js';
+export { markSentence } from './marks.js';

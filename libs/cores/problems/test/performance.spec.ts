@@ -10,9 +10,10 @@ import {
   PerformanceHistory,
   performanceOf,
   performanceOfProblem,
+  performanceOfServices,
   TimeSeries,
 } from '@muster/charts';
-import { performanceSchema } from '@muster/contracts';
+import { performanceSchema, servicesPerformanceSchema } from '@muster/contracts';
 import { formatTimePart, rolloutSentencesOf } from '@muster/explain';
 import { type Piece, TimedWorld } from '../testing/timed-world.js';
 
@@ -70,6 +71,41 @@ const known = (line: (number | null)[]) => line.filter((value) => value !== null
 const skip = (minutes: number) => history.series.maintain((world.nowUnixMs += 60_000 * minutes));
 
 beforeEach(() => begin());
+
+test('the list of services has the rate of the last minute, and no rate from before a service began', () => {
+  run(60);
+  world.start('billing', 1);
+  world.programs['billing'] = { perSecond: 10, piece: () => queries(2) };
+  run(90);
+  const query = performanceOfServices(facts());
+  let step = query.next();
+  while (!step.done) step = query.next();
+  const { services } = servicesPerformanceSchema.parse(step.value);
+  expect(services).toMatchObject([
+    { name: 'billing', recent: { perSecond: near(10), failed: 0 } },
+    { name: 'orders', recent: { perSecond: near(40) } },
+  ]);
+  for (const { lines } of [...services.slice(0, 1), last(15, { key: 'service/billing' })])
+    expect(Math.min(...known(lines.perSecond))).toEqual(near(10));
+});
+
+test('reports that pile up while the coordinator stands still leave a gap, and no peak', () => {
+  const piledUp: (() => void)[] = [];
+  run(60);
+  const listeners = world.reports.baselines.listeners.splice(0, 1, (sample, beat) =>
+    piledUp.push(() => history.take(sample, beat, world.nowUnixMs)),
+  );
+  world.run(100);
+  for (const take of piledUp) take();
+  world.reports.baselines.listeners.splice(0, 1, ...listeners);
+  run(60);
+  const { lines, total } = last(15);
+  expect([Math.min(...known(lines.perSecond)), Math.max(...known(lines.perSecond)), total.perSecond]).toEqual([
+    near(40),
+    near(40),
+    near(40),
+  ]);
+});
 
 test('the slowest route comes first, with where its time goes, and a steady rate is a level line up to its end', () => {
   run(300);

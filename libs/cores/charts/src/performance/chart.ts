@@ -66,6 +66,8 @@ export class Chart implements Range {
    * The mean time is half of the interval between reports.
    */
   private readonly reach = { ms: 0, count: 0 };
+  /** Steps that begin before this position have no rate. */
+  private start = 0;
 
   /**
    * `slotMs` is the length of the coarsest stored slot in the range. The steps of the chart are
@@ -78,6 +80,11 @@ export class Chart implements Range {
     this.untilUnixMs = untilUnixMs;
     const length = Math.max(0, Math.ceil((untilUnixMs - this.fromUnixMs) / this.stepMs));
     this.points = Array.from({ length }, () => ({ sums: createSums(), doneCount: 0, uptimeMs: 0, samples: new Map() }));
+  }
+
+  /** Says that the subject did not exist before this time. */
+  startAt(unixMs: number): void {
+    this.start = this.computePosition(unixMs);
   }
 
   addUptime({ count }: Cell, slotUnixMs: number): void {
@@ -128,7 +135,7 @@ export class Chart implements Range {
     const timeParts = summaries.map(({ timed }) => listTimeParts(timed.totals, () => ({ name: '' })));
     const buildTimeLine = (kind: TimePart['kind']): Line => timeParts.map((parts) => sumTimeParts(parts, kind));
     return {
-      perSecond: summaries.map((summary) => this.computeRate(summary)),
+      perSecond: summaries.map((summary, index) => (index < this.start ? null : this.computeRate(summary))),
       failedShare: buildShareLine(summaries, 'failed').map((share, index) => {
         const callSample = summaries[index]?.callSample;
         return callSample === undefined ? share : divide(callSample.failed, callSample.count);

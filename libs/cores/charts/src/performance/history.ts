@@ -38,6 +38,11 @@ export interface Annotations {
 export const UPTIME = 'uptime';
 /** Requests that match no route and are answered with 404 are counted in a row with this name. */
 export const UNKNOWN_PATHS = 'unknown paths';
+/**
+ * A coordinator that has not ticked for `gapMs` was paused. For `catchUpMs` afterwards it reads reports that have piled
+ * up, and nothing says when their work was done.
+ */
+const PAUSE = { gapMs: 10_000, catchUpMs: 5000 };
 const KEPT_MAX = { keys: 1000, errors: 20, rollouts: 50 };
 
 export const nameCallsTable = (service: string): string => `calls/${service}`;
@@ -55,6 +60,7 @@ export class PerformanceHistory {
   readonly annotations = new Map<string, Annotations>();
   private startedAtUnixMs: number | undefined;
   private tickedAtUnixMs = Infinity;
+  private lastPause = { fromUnixMs: -Infinity, untilUnixMs: -Infinity };
   /** Maps each member to its total number of requests for unknown paths, as of the previous sample. */
   private unmatchedByNode = new Map<string, number>();
   private readonly countedOperations = new WeakSet<object>();
@@ -63,11 +69,15 @@ export class PerformanceHistory {
 
   take(increment: Increment, { service, tags }: Pick<Beat, 'service' | 'tags'>, nowUnixMs: number): void {
     const { name, isTarget, totals, failed, unknown, redirected, refused, untimed } = increment;
+    if (this.isAfterPause(nowUnixMs)) return;
     const count = totals.n + untimed;
+    const fromUnixMs = nowUnixMs - totals.spanMs;
     const cell = {
       name,
       version: isTarget ? '' : [tags['version'], releaseIn(tags)].filter(Boolean).join('\n'),
-      fromUnixMs: nowUnixMs - totals.spanMs,
+      // The span of a report is capped, so that of a rare route may leave out most of a pause whose work it holds.
+      fromUnixMs:
+        fromUnixMs < this.lastPause.untilUnixMs ? Math.min(fromUnixMs, this.lastPause.fromUnixMs) : fromUnixMs,
       untilUnixMs: nowUnixMs,
       count,
       failed: Math.min(count, failed),
@@ -84,7 +94,7 @@ export class PerformanceHistory {
 
   /** Records that the coordinator is running, and maintains the time series. Call this method once a second. */
   tick(nowUnixMs: number): void {
-    const elapsedMs = Math.min(STEP_MS, Math.round(nowUnixMs - this.tickedAtUnixMs));
+    const elapsedMs = this.isAfterPause(nowUnixMs) ? 0 : Math.round(nowUnixMs - this.tickedAtUnixMs);
     this.tickedAtUnixMs = nowUnixMs;
     // The first 30 s after a restart do not count as uptime, because no requests can be counted in that time. The first
     // report of each route only gives the totals from which later reports are counted.
@@ -145,6 +155,13 @@ export class PerformanceHistory {
 
   eraseTexts(): void {
     for (const annotations of this.storedAnnotations()) this.annotations.set(annotations.key, annotations);
+  }
+
+  /** A pause is a gap in the charts, like a restart. Counted on arrival, its work would look like a peak of traffic. */
+  private isAfterPause(nowUnixMs: number): boolean {
+    const seenAtUnixMs = Math.max(this.tickedAtUnixMs, this.lastPause.untilUnixMs);
+    if (nowUnixMs - seenAtUnixMs > PAUSE.gapMs) this.lastPause = { fromUnixMs: seenAtUnixMs, untilUnixMs: nowUnixMs };
+    return Math.abs(nowUnixMs - this.lastPause.untilUnixMs) < PAUSE.catchUpMs;
   }
 
   private addOperations(service: string, { operations }: Report, nowUnixMs: number): void {

@@ -67,6 +67,7 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
   const chart = createChart(series, key, { fromUnixMs: query.fromUnixMs, untilUnixMs });
   yield* readTable(series, UPTIME, chart, (cell, slotUnixMs) => chart.addUptime(cell, slotUnixMs));
   const figures = yield* readSubject(series, subject, chart, row);
+  if (subject.isService) markStart(series, key, chart, figures.firstWorkUnixMs);
   const sumsByUrl = subject.isService ? yield* readTable(series, nameCallsTable(subject.id), chart) : [];
   const { errors = [], rollouts = [] } = history.annotations.get(key) ?? {};
   const lastRollout = rollouts.findLast(({ atUnixMs }) => atUnixMs < untilUnixMs);
@@ -112,10 +113,16 @@ function listJobs(service: string, { reports }: PerformanceFacts): Pick<Performa
   return jobs.length === 0 ? {} : { jobs };
 }
 
-function createChart(series: TimeSeries, key: string, requested: Range): Chart {
+export function createChart(series: TimeSeries, key: string, requested: Range): Chart {
   const range = limitRange(series, requested);
   const slots = [UPTIME, key].flatMap((table) => series.slots(table, range));
   return new Chart(range, Math.max(0, ...slots.map(({ stepMs }) => stepMs)));
+}
+
+/** A service without earlier figures is new. The time before its first work is no time without traffic. */
+export function markStart(series: TimeSeries, key: string, chart: Chart, firstWorkUnixMs: number): void {
+  const isNew = series.slots(key, { fromUnixMs: 0, untilUnixMs: chart.fromUnixMs }).length === 0;
+  if (isNew && firstWorkUnixMs !== Infinity) chart.startAt(firstWorkUnixMs);
 }
 
 /**
@@ -133,7 +140,7 @@ function limitRange(series: TimeSeries, { fromUnixMs, untilUnixMs }: Range): Ran
  * also called for cells that arrived up to a minute after the range, because the requests in those cells may have
  * ended within the range.
  */
-function* readTable(
+export function* readTable(
   series: TimeSeries,
   table: string,
   { fromUnixMs, untilUnixMs }: Range,

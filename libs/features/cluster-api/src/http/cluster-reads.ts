@@ -17,6 +17,7 @@ export abstract class ClusterReads {
   abstract services(request: ClusterRequest): Promise<object>;
   abstract recording(request: ClusterRequest): Promise<object>;
   abstract performance(request: ClusterRequest, query: PerformanceRequest): Promise<object>;
+  abstract servicesPerformance(request: ClusterRequest): Promise<object>;
   abstract dependencies(request: ClusterRequest): Promise<object>;
   abstract problems(request: ClusterRequest): Promise<object>;
   abstract problemRecord(request: ClusterRequest, query: ProblemQuery): Promise<object>;

@@ -10,6 +10,7 @@ import {
   memberStatusViewSchema,
   PARAMETER_SCHEMAS,
   performanceSchema,
+  servicesPerformanceSchema,
   problemHistorySchema,
   problemSchema,
   recordingPageSchema,
@@ -116,6 +117,18 @@ export class ClusterController {
   @ApiRefusals({ 404: 'No such problem is kept.', 409: 'The cluster has no coordinators.' })
   performance(@Incoming() request: ClusterRequest): Promise<object> {
     return this.reads.performance(request, performanceQuery(request.url));
+  }
+
+  @Get('performance/services')
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'listServicePerformance',
+    summary: 'Rate, failures and response times of all services in the last minute, with lines of 15 minutes.',
+  })
+  @ApiRead('the figures of each service that has any', servicesPerformanceSchema)
+  @ApiRefusals({ 409: 'The cluster has no coordinators.' })
+  servicesPerformance(@Incoming() request: ClusterRequest): Promise<object> {
+    return this.reads.servicesPerformance(request);
   }
 
   @Get('problems')
