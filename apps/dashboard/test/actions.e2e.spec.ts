@@ -2,7 +2,7 @@
 import type { MemberStatusView, Why } from '@muster/contracts';
 import { type Service, TestServer } from '@muster/test-cluster';
 import type { Browser, Page } from 'playwright-core';
-import { findChromium, launch, open, seriousFindings } from '../testing/browser.ts';
+import { findChromium, headerSays, launch, open, seriousFindings } from '../testing/browser.ts';
 
 let server: TestServer;
 let browser: Browser;
@@ -62,9 +62,9 @@ const loseAnswer = (page: Page, path: string): Promise<unknown> =>
     const { marked } = JSON.parse(await server.read('/cluster/members/alpha/why')) as Why;
     expect(marked).toMatchObject([{ mark: 'cordoned', reason: expect.stringContaining('bad disk') }]);
 
-    await click(page, 'Send requests again');
+    await click(page, 'Lift cordon');
     await says(page, 'alpha and beta take requests.');
-    await click(page, 'Undo uncordon');
+    await click(page, 'Undo');
     await says(page, new RegExp(`^alpha is cordoned${STILL}$`));
     expect(await marksOf('beta')).toEqual([]);
   });
@@ -102,10 +102,10 @@ const loseAnswer = (page: Page, path: string): Promise<unknown> =>
     const again = await server.join('gamma');
     await says(page, /^gamma takes requests\.$/);
     process.kill(again.pid, 'SIGKILL');
-    await page.getByRole('heading', { name: /^gamma is down/ }).waitFor();
+    await headerSays(page, 'gamma down');
     await give(page, 'Cordon');
     await says(page, 'gamma is down and cordoned.');
-    await click(page, 'Send requests again');
+    await click(page, 'Lift cordon');
     await says(page, /^gamma is down\./);
 
     await page.goto(`${server.url}/ui/members?q=gamma`);

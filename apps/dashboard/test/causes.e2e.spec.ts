@@ -1,5 +1,5 @@
 /** A cause and those affected, as people see them: a real gateway, a real browser, made-up problems. */
-import { open, seriousFindings } from '../testing/browser.ts';
+import { headerSays, open, seriousFindings } from '../testing/browser.ts';
 import { COMMANDS } from '../testing/causes.ts';
 import { browser, describeInBrowser, gateway, standIn } from '../testing/in-browser.ts';
 
@@ -8,11 +8,14 @@ const TITLE = 'PostgreSQL at db:5432 refuses connections';
 describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
   test('the overview leads with the cause, cuts no name, and calls no affected service serving', async () => {
     const { page } = await open(browser, gateway.url);
-    await page.getByRole('heading', { name: `${TITLE}. orders, billing and web-storefront are affected.` }).waitFor();
-    const name = page.getByRole('rowheader').getByText('web-storefront');
+    await page.getByRole('link', { name: `critical ${TITLE}` }).waitFor();
+    const name = page.locator('#map').getByRole('rowheader').getByText('web-storefront');
     expect(await name.evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
-    await page.getByRole('link', { name: /^web-storefront Affected/ }).click();
-    await page.getByRole('heading', { name: 'web-storefront is affected.' }).waitFor();
+    await page
+      .getByRole('row', { name: /^web-storefront affected/ })
+      .getByRole('link')
+      .click();
+    await headerSays(page, 'web-storefront affected');
   });
 
   test('the overview warns while a member is from another environment', async () => {
@@ -40,10 +43,17 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
 
   test('a service has the same shape in the overview and on the path', async () => {
     const { page } = await open(browser, gateway.url);
-    const shapeIn = (name: RegExp) => page.getByRole('link', { name }).locator('i').getAttribute('class');
-    const shape = await shapeIn(/^web-storefront Affected/);
-    await page.goto(`${gateway.url}/ui/problem?key=dependency/db:5432`);
-    expect(await shapeIn(/^affected web-storefront/)).toBe(shape);
+    const shape = await page
+      .getByRole('row', { name: /^web-storefront affected/ })
+      .locator('i')
+      .getAttribute('class');
+    await page.goto(`${gateway.url}/ui/problem?key=service/web-storefront`);
+    expect(
+      await page
+        .getByRole('link', { name: /^affected web-storefront/ })
+        .locator('i')
+        .getAttribute('class'),
+    ).toBe(shape);
   });
 
   test.each([
@@ -74,8 +84,8 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
         viewport: { width, height },
         permissions: ['clipboard-read'],
       });
-      // The callers are the last part to load.
-      await page.getByRole('heading', { name: 'Callers now' }).waitFor();
+      // The buttons are the last part above the advice to load.
+      await page.getByRole('button', { name: 'Acknowledge' }).waitFor();
       const buttons = await page.getByRole('button', { name: 'Copy', exact: true }).elementHandles();
       const answers = [TITLE, '62% of web-storefront’s', 'orders: 2 members crashed', 'Then end the oldest.'];
       for (const part of [...answers.map((text) => page.getByText(text).first()), ...buttons]) {
@@ -101,6 +111,7 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
     const { page } = await open(browser, gateway.url, { permissions: ['clipboard-read'] });
     await page.getByRole('link', { name: 'resolved after 4 min' }).first().click();
     await page.getByText(`Open now: ${TITLE}`).waitFor();
+    await page.getByText('How it spread').click();
     await page.getByRole('button', { name: 'Show 26 more' }).click();
     await page.getByRole('link', { name: 'shop-29' }).waitFor();
     await page.evaluate('globalThis.kept = navigator.clipboard; delete Navigator.prototype.clipboard');
@@ -111,15 +122,15 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
 
   test('the overview and a problem state the impact, and a problem dates old figures and lists several symptoms', async () => {
     const { page } = await open(browser, gateway.url);
-    await page.getByRole('link', { name: 'Impact: 2% of ledger’s requests are failing.' }).click();
-    const symptoms = page.locator('section', { has: page.getByRole('heading', { name: 'Symptoms' }) });
-    await symptoms.waitFor();
+    await page.getByRole('link', { name: '2% of ledger’s requests are failing.' }).click();
+    await page.getByText('Evidence').click();
+    const symptoms = page.getByRole('list', { name: 'Symptoms' });
     expect(await symptoms.getByRole('listitem').allInnerTexts()).toEqual([
       'ledger is slow',
       'ledger: GET /statements/:id returns 500',
     ]);
     expect(await page.locator('main').innerText()).toMatch(
-      /Figures as of \d+ \w+, \d\d:\d\d:\d\d\.\s+Impact\s+2% of ledger’s requests are failing/,
+      /Figures as of \d+ \w+, \d\d:\d\d:\d\d\.[^]*Impact\s+2% of ledger’s requests are failing/,
     );
   });
 
@@ -135,16 +146,17 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
 
   test('open and closed problems are listed, and an open one offers each kind of silence', async () => {
     const { page, complaints } = await open(browser, `${gateway.url}/ui/problems`);
-    await page.getByRole('heading', { name: '2 problems are open.' }).waitFor();
+    await headerSays(page, 'Problems 2 open');
     expect(await page.getByRole('link', { name: 'resolved after 4 min' }).count()).toBe(2);
     await page.getByRole('link', { name: 'ledger is slow' }).click();
     await page.getByRole('button', { name: 'Mute…' }).waitFor();
     const offered = await page.getByRole('button', { name: '…' }).allInnerTexts();
-    expect([offered, complaints]).toEqual([['Acknowledge…', 'This is expected…', 'Maintenance…', 'Mute…'], []]);
+    expect([offered, complaints]).toEqual([['Acknowledge…', 'Expected…', 'Maintenance…', 'Mute…'], []]);
   });
 
   test('an unknown cause says so, and only a log with records is offered', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/problem?key=service/ledger`);
+    await page.getByText('How it spreads').click();
     await page.getByText('Traced to').waitFor();
     await page.getByRole('link', { name: 'The log of ledger when' }).waitFor();
     expect(await page.getByRole('link', { name: 'The log of' }).count()).toBe(1);

@@ -1,20 +1,20 @@
 /** Keys, fields and addresses of the page: a real gateway, a real browser, made-up members. */
 import { reasonFields } from '@muster/explain';
 import { eventually } from '@muster/testing';
-import { open } from '../testing/browser.ts';
+import { headerSays, open } from '../testing/browser.ts';
 import { CRASHED } from '../testing/fleet.ts';
 import { browser, describeInBrowser, gateway, standIn } from '../testing/in-browser.ts';
 
 describeInBrowser('details', { count: 21, scene: 'oncall', hasQuietLogs: true }, () => {
-  test('the overview and its list lead with a problem that nobody has, before a worse one that is acknowledged', async () => {
+  test('the overview leads with a problem that nobody has, before a worse one that is acknowledged', async () => {
     const { page } = await open(browser, gateway.url);
-    await page.getByRole('heading', { level: 1, name: /^ledger is slow/ }).waitFor();
+    await headerSays(page, 'Overview 2 problems');
     expect(await page.locator('main a[href*="/problem?"] b').first().innerText()).toBe('ledger is slow');
   });
 
   test('a filter of events that matches nothing shows the first event that it matches', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/events?status=down`);
-    await page.getByRole('heading', { name: 'No events match.' }).waitFor();
+    await headerSays(page, 'No events match.');
     standIn.change('search-1', {
       status: 'DOWN',
       healthScore: 0,
@@ -103,8 +103,9 @@ describeInBrowser('details', { count: 21, scene: 'oncall', hasQuietLogs: true },
     };
     await page.route('**/cluster/performance?*', (route) => route.fulfill({ json }));
     await page.goto(`${gateway.url}/ui/services/search`);
-    const section = page.locator('section', { hasText: uncounted });
-    expect(await section.innerText()).not.toMatch(/0%|No traffic/);
+    await page.getByText(/^search was up/).waitFor();
+    const section = page.locator('main', { hasText: uncounted });
+    expect(await section.innerText()).not.toMatch(/(?<![\d.])0%|No traffic/);
   });
 
   test('a time tomorrow has its date', async () => {
@@ -115,7 +116,7 @@ describeInBrowser('details', { count: 21, scene: 'oncall', hasQuietLogs: true },
       await route.fulfill({ json: { ...why, marks: ['damped'], damping } });
     });
     await page.goto(`${gateway.url}/ui/members/orders-2`);
-    const changes = page.locator('section', { has: page.getByRole('heading', { name: 'What would change it' }) });
+    const changes = page.locator('details', { has: page.getByRole('heading', { name: 'What would change it' }) });
     expect(await changes.innerText()).toMatch(/\d+ \w{3,4}, \d\d:\d\d/);
   });
 });

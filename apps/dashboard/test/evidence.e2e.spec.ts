@@ -2,7 +2,7 @@
 import { reasonFields } from '@muster/explain';
 import { until } from '@muster/testing';
 import type { Page } from 'playwright-core';
-import { open, seriousFindings } from '../testing/browser.ts';
+import { headerSays, open, seriousFindings } from '../testing/browser.ts';
 import { browser, describeInBrowser, gateway, standIn } from '../testing/in-browser.ts';
 
 const heading = (page: Page, name: string): Promise<void> => page.getByRole('heading', { name }).waitFor();
@@ -10,20 +10,21 @@ const heading = (page: Page, name: string): Promise<void> => page.getByRole('hea
 describeInBrowser('the pages that explain', { count: 120, scene: 'failures' }, () => {
   test.each(['light', 'dark'] as const)('have no serious finding of axe, %s', async (colorScheme) => {
     const { page } = await open(browser, `${gateway.url}/ui/members/ledger-2`, { colorScheme });
-    await heading(page, 'ledger-2 is suspected. Its process exists but is not responding.');
+    await headerSays(page, 'ledger-2 suspected');
+    await page.getByText('Its process exists but is not responding.').waitFor();
     await heading(page, 'How we know');
     await heading(page, 'Health score 41 of 100');
     await page.getByText('Details').click();
     await page.getByRole('button', { name: 'Evict' }).click();
     expect(await seriousFindings(page)).toEqual([]);
     for (const [name, answer] of [
-      ['Consumer groups', '1 consumer group is stuck.'],
+      ['Consumer groups', 'Consumer groups 1 stuck'],
       ['Events', 'The last change was'],
       ['Coordinators', 'is the leader.'],
-      ['Gateways', 'The gateways are healthy.'],
+      ['Gateways', 'Gateways healthy'],
     ] as const) {
       await page.getByRole('navigation').getByRole('link', { name, exact: true }).click();
-      await heading(page, answer);
+      await headerSays(page, answer);
       expect(await seriousFindings(page)).toEqual([]);
     }
   });
@@ -34,9 +35,9 @@ describeInBrowser('the pages that explain', { count: 120, scene: 'failures' }, (
     await page.keyboard.press('Enter');
     await page.keyboard.type('new kernel');
     await page.keyboard.press('Enter');
-    await heading(page, 'catalog-2 is out of rotation.');
+    await headerSays(page, 'catalog-2 out of rotation');
     await page.getByRole('button', { name: 'Undo' }).press('Enter');
-    await heading(page, 'catalog-2 is healthy.');
+    await headerSays(page, 'catalog-2 healthy');
     await until('both orders came', () => standIn.actions.length === 2);
     expect(standIn.actions).toMatchObject([
       { path: '/cluster/members/catalog-2/drain', body: { reason: 'new kernel' } },
@@ -68,7 +69,11 @@ describeInBrowser('the pages that explain', { count: 120, scene: 'failures' }, (
     expect(await form.getByRole('button', { name: 'Evict' }).isDisabled()).toBe(true);
     await form.getByLabel('Type orders-5').fill('orders-5');
     await form.getByRole('button', { name: 'Evict' }).click();
-    await heading(page, 'orders-5 is down. Evicted by');
+    await headerSays(page, 'orders-5 down');
+    await page
+      .getByText(/^Evicted by/)
+      .first()
+      .waitFor();
   });
 
   test('new events wait behind a button, and a filter stays in the address', async () => {

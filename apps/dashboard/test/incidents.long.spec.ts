@@ -9,7 +9,7 @@ import { Service, WholeCluster } from '@muster/test-cluster';
 import { findServer, ownDatabase, type ServerKind } from '@muster/test-servers';
 import { Inbox, until } from '@muster/testing';
 import type { Browser, Locator, Page } from 'playwright-core';
-import { launch, open, seriousFindings } from '../testing/browser.ts';
+import { headerSays, launch, open, seriousFindings } from '../testing/browser.ts';
 
 const WAIT_MS = 60_000;
 const CLICKS_MAX = 3;
@@ -110,9 +110,6 @@ async function visitAfter(cause: () => void, news: string): Promise<Visit> {
   return { text, page, complaints, click };
 }
 
-const heading = (page: Page, name: string | RegExp): Promise<void> =>
-  page.getByRole('heading', { name, level: 1 }).waitFor();
-
 test('an instance that answers 500: the message leads to the log line with the error', async () => {
   const { text, page, complaints, click } = await visitAfter(
     () => troubled.shop.signal('SIGUSR2'),
@@ -121,7 +118,7 @@ test('an instance that answers 500: the message leads to the log line with the e
   expect(text).toMatch(
     /Warning: shop-2: GET \S+ returns 500\nImpact: .+\nWhat to do: .+\nDetails: .+\n.+ Key: service\/shop\nhttp/,
   );
-  await heading(page, /^shop-2: GET /);
+  await headerSays(page, /^shop-2: GET /);
   expect(await seriousFindings(page)).toEqual([]);
   await click(page.getByRole('link', { name: 'The log of shop-2' }));
   await page.getByText('password authentication failed for user "shop"').first().waitFor();
@@ -141,14 +138,14 @@ test('a record that always fails: the message leads to its topic, partition, off
     error,
   ])
     expect(text).toContain(part);
-  await heading(page, `${GROUP} is stuck.`);
+  await headerSays(page, `${GROUP} is stuck`);
   expect(await seriousFindings(page)).toEqual([]);
   await click(page.getByRole('link', { name: `The partitions of ${GROUP}` }));
   const stuck = page.locator('section', { has: page.getByRole('heading', { name: 'billing-1 is stuck' }) });
   await stuck.getByText('Error', { exact: true }).waitFor();
   expect(await stuck.locator('dd').allInnerTexts()).toEqual([TOPIC, '1', offset, expect.stringContaining(error)]);
   await click(stuck.getByRole('link', { name: 'Its logs' }));
-  await heading(page, 'billing-1');
+  await headerSays(page, 'billing-1');
   await page.getByText('no exchange rate for XXX').first().waitFor();
   expect(complaints).toEqual([]);
 }, 120_000);
@@ -156,7 +153,7 @@ test('a record that always fails: the message leads to its topic, partition, off
 test('a lost zone: one message leads to the zone and its members', async () => {
   const { text, page, complaints, click } = await visitAfter(() => troubled.zone.pause(), 'opened zone/zone-b');
   expect(text).toMatch(/Critical: All 4 members of .*zone-b[^]*\nDetails: .*They belong to mail and search\./);
-  await heading(page, /All 4 members of .*zone-b/);
+  await headerSays(page, /All 4 members of .*zone-b/);
   expect(await seriousFindings(page)).toEqual([]);
   await click(page.getByRole('link', { name: 'The members of zone-b' }));
   await page.waitForURL(/members\?/);
@@ -174,7 +171,7 @@ test('a problem is muted on its page, and the mute is ended there', async () => 
   await page.getByLabel('Reason', { exact: true }).fill('the password is being changed');
   await page.keyboard.press('Enter');
   await page.getByText('the password is being changed.').waitFor();
-  await page.getByText(/Warning, open for .*, muted/).waitFor();
+  await page.getByText(/Open for .*, muted/).waitFor();
   expect(await mutes()).toMatchObject([{ key: 'service/shop' }]);
   expect(await seriousFindings(page)).toEqual([]);
   await page.getByRole('button', { name: 'End: Muted' }).click();
@@ -193,6 +190,6 @@ test('the return of the zone is told once, its link still works, and nothing was
     ['closed zone/zone-b'],
   ]);
   const { page } = await open(browser, messages()[2]?.problems[0]?.link ?? 'about:blank');
-  await heading(page, /^Resolved after .*All 4 members of .*zone-b/);
+  await headerSays(page, /resolved.*All 4 members of .*zone-b/);
   expect(await seriousFindings(page)).toEqual([]);
 }, 180_000);

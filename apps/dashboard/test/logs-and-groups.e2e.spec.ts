@@ -2,11 +2,10 @@
 import { reasonFields } from '@muster/explain';
 import { until } from '@muster/testing';
 import type { Page } from 'playwright-core';
-import { open, seriousFindings } from '../testing/browser.ts';
+import { headerSays, open, seriousFindings } from '../testing/browser.ts';
 import { browser, describeInBrowser, gateway, standIn } from '../testing/in-browser.ts';
 
 const PHONE = { viewport: { width: 390, height: 800 } };
-const heading = (page: Page, name: string | RegExp): Promise<void> => page.getByRole('heading', { name }).waitFor();
 const messages = (page: Page): Promise<string[]> => page.locator('summary code').allTextContents();
 const isTooWide = (page: Page): Promise<boolean> => page.evaluate('document.documentElement.scrollWidth > innerWidth');
 
@@ -43,6 +42,7 @@ describeInBrowser('logs and groups', { count: 24, scene: 'well', hasQuietLogs: t
     });
     standIn.logs.add({ service: 'billing', message: 'the other half', attributes: { trace_id: 'feed1' } });
     const { page, complaints } = await open(browser, `${gateway.url}/ui/logs`, PHONE);
+    await page.getByRole('button', { name: 'Filters' }).click();
     await page.getByRole('button', { name: 'fatal', exact: true }).click();
     await page.getByRole('searchbox', { name: 'Text' }).fill('img');
     await page.keyboard.press('Enter');
@@ -65,7 +65,7 @@ describeInBrowser('logs and groups', { count: 24, scene: 'well', hasQuietLogs: t
   test('the tail resumes after a break, keeps 500 rows, and ends with a pause', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/logs?member=tailed&live=1`);
     await page.getByText(/^Live\. /).waitFor();
-    await heading(page, 'No record of tailed is stored.');
+    await headerSays(page, 'No record of tailed is stored.');
     standIn.logs.breakTails();
     standIn.logs.add({ source: 'tailed', message: 'during the break' });
     await page.waitForFunction("document.body.textContent.includes('Reconnecting')");
@@ -94,37 +94,38 @@ describeInBrowser('logs and groups', { count: 24, scene: 'well', hasQuietLogs: t
       .getByRole('link', { name: /^Logs of ledger-1 around/ })
       .first()
       .click();
-    await heading(page, 'No record of ledger-1 is stored.');
+    await headerSays(page, 'No record of ledger-1 is stored.');
     await page.getByRole('link', { name: 'Records of the service ledger around that time' }).click();
     await page.getByText('host-17').first().waitFor();
   });
 
   test('a partial answer is not taken for an empty one', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/logs?q=nowhere`);
-    await heading(page, 'No record matches.');
+    await headerSays(page, 'No record matches.');
     const missing = [{ reason: 'unanswered', databases: ['east', 'west'], parts: [1] }];
     await page.route('**/api/logs?*', (route) => route.fulfill({ json: { items: [], nextCursor: null, missing } }));
     await page.getByRole('button', { name: 'Refresh' }).click();
     await page.getByText(/Records may be missing.* east and west/).waitFor();
-    expect(await page.getByRole('heading', { level: 1 }).innerText()).not.toContain('No record');
+    expect(await page.locator('main > header').innerText()).not.toContain('No record');
   });
 
   test('the list of groups leads on to the record that fails, and to the logs of its consumer', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/groups`, PHONE);
     await page.getByRole('link', { name: 'billing', exact: true }).click();
-    await heading(page, 'Group billing is stuck. A record keeps failing.');
+    await headerSays(page, /^Group billing stuck.*A record keeps failing/);
     const stuck = page.locator('section', { hasText: 'billing-1 is stuck' });
     expect(await stuck.locator('dd').allInnerTexts()).toEqual(['orders', '0', '731', 'cannot parse order 7']);
     expect([await isTooWide(page), await seriousFindings(page)]).toEqual([false, []]);
     await stuck.getByRole('link', { name: /Its logs/ }).click();
-    await heading(page, 'Records of billing-1 around');
+    await headerSays(page, 'Logs of billing-1');
+    expect(page.url()).toContain('around=');
   });
 
   test('of 1,000 partitions the worst comes first, and all can be shown', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/group?name=search-index`);
     const names = page.locator('tbody th');
     expect(await names.first().innerText()).toBe('orders · 871');
-    await page.getByText('Show all partitions').click();
+    await page.getByText('Show all 1000').click();
     await names.nth(999).waitFor();
   });
 });

@@ -9,7 +9,7 @@ import { Service, WholeCluster } from '@muster/test-cluster';
 import { findServer, ownDatabase, type ServerKind } from '@muster/test-servers';
 import { until } from '@muster/testing';
 import type { Page } from 'playwright-core';
-import { launch, open } from '../testing/browser.ts';
+import { headerSays, launch, open } from '../testing/browser.ts';
 
 const WAIT_MS = 120_000;
 const PROGRAM = fileURLToPath(new URL('../testing/troubled-service.mjs', import.meta.url));
@@ -65,7 +65,7 @@ test('a group whose only consumer is killed stays listed, and leads the page', a
   await visit('groups');
   await page.getByRole('row', { name: new RegExp(`^${group} flowing`) }).waitFor();
   await consumer.kill();
-  await page.getByRole('heading', { name: '1 consumer group is unassigned.' }).waitFor();
+  await headerSays(page, 'Consumer groups 1 unassigned');
   expect(await page.getByRole('row').nth(1).innerText()).toMatch(
     new RegExp(`${group}[^]*consumers are down[^]*billing-1`),
   );
@@ -76,7 +76,7 @@ test('each of three killed coordinators has a failure in the history, and none g
   const [first, second] = cluster.group.seats.filter((seat) => seat !== leader);
   await visit(`members/${first?.nodeId}`);
   first?.kill();
-  await page.getByRole('heading', { name: /is down/ }).waitFor();
+  await headerSays(page, `${first?.nodeId} down`);
   second?.kill();
   await visit('members');
   await page.getByText('The cluster has no quorum.').waitFor();

@@ -50,15 +50,15 @@ describeInBrowser('silences', { count: 21, scene: 'oncall' }, () => {
       await page.getByLabel('Note').fill('on it');
       await page.getByLabel('Your name').fill('ada');
       await page.keyboard.press('Enter');
-      await page.getByText(/open for .*, acknowledged by ada/).waitFor();
+      await page.getByText(/Open for .*, acknowledged by ada/).waitFor();
       expect(await silences()).toMatchObject([{ reason: 'on it' }]);
       await click('Take over…');
       await page.getByLabel('Your name').fill('bob');
       await page.keyboard.press('Enter');
-      await page.getByText(/open for .*, acknowledged by bob/).waitFor();
+      await page.getByText(/Open for .*, acknowledged by bob/).waitFor();
       await expectAndEnd({ kind: 'acknowledged', by: 'bob' });
 
-      await click('This is expected…');
+      await click('Expected…');
       await page.getByLabel('Reason', { exact: true }).fill('retired');
       await click('Mark as expected');
       await expectAndEnd({ kind: 'expected', key: 'service/orders', reason: 'retired' });

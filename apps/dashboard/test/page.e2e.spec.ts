@@ -2,7 +2,7 @@
 import { createServer, request } from 'node:http';
 import { faultFields, reasonFields } from '@muster/explain';
 import { freePort, until } from '@muster/testing';
-import { open, seriousFindings } from '../testing/browser.ts';
+import { headerSays, open, seriousFindings } from '../testing/browser.ts';
 import { CRASHED, fleetOf } from '../testing/fleet.ts';
 import { runGateway } from '../testing/gateway.ts';
 import { browser, describeInBrowser, gateway, standIn } from '../testing/in-browser.ts';
@@ -12,7 +12,7 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
   test('who opens the gateway is led to the page, which says what is wrong, and why', async () => {
     const { page, complaints } = await open(browser, gateway.url);
     expect(new URL(page.url()).pathname).toBe('/ui/');
-    await page.getByText(/^2 members are down\. .* other problems? (is|are) open/).waitFor();
+    await headerSays(page, /^Overview \d+ problems.*2 members are down\./);
     const changedAtUnixMs = Date.now();
     standIn.change('orders-4', { status: 'DOWN', healthScore: 0, ...reasonFields(CRASHED), changedAtUnixMs });
     const row = page.getByRole('listitem').filter({ hasText: 'Its process has ended' }).filter({ hasText: 'orders-4' });
@@ -59,15 +59,22 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
     const front = await runGateway([own.url], await freePort());
     try {
       const { page } = await open(browser, `${front.url}/ui/`);
-      await page.getByRole('heading', { name: 'All 8 members are healthy.' }).waitFor();
+      await headerSays(page, 'All 8 members are healthy.');
       const fault = { kind: 'check', name: 'database', detail: 'connection refused' } as const;
       const failing = { cause: 'check', ...faultFields(fault), isTotal: true, isOut: true, sinceUnixMs: Date.now() };
       own.change('billing-1', { status: 'DEGRADED', ...reasonFields({ kind: 'failing', fault }), failing });
-      await page.getByText('Degraded: billing-1 fails the check database: connection refused').waitFor();
+      await page
+        .getByRole('row', { name: /^billing billing-1 fails the check database: connection refused degraded/ })
+        .waitFor();
       own.change('billing-2', { status: 'DEGRADED', ...reasonFields({ kind: 'failing', fault }), failing });
-      await page.getByRole('heading', { name: /billing/, level: 1 }).waitFor();
+      await headerSays(page, /billing/);
       await page.reload();
-      await page.getByText('Down: both members fail the check database: connection refused').waitFor();
+      await page.getByRole('row', { name: /^billing down/ }).waitFor();
+      await page
+        .getByRole('listitem')
+        .filter({ hasText: /billing.*database: connection refused/ })
+        .first()
+        .waitFor({ state: 'attached' });
       expect(await (await fetch(`${front.url}/cluster/services`)).json()).toMatchObject({
         services: [{ name: 'billing', state: 'down', faultyNodeIds: ['billing-1', 'billing-2'] }, {}, {}, {}],
       });
@@ -86,8 +93,11 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
     await until('row and tile are shown', async () => (await shown.count()) === 2);
     await page.getByRole('button', { name: /Muster’s own/ }).click();
     standIn.change('consumer-2', { status: 'DOWN', ...reasonFields(CRASHED) });
-    await page.getByRole('link', { name: /^consumer Degraded: consumer-2/ }).waitFor();
-    await page.getByRole('button', { name: /Muster’s own gateway is healthy/ }).waitFor();
+    await page
+      .getByRole('row', { name: /^consumer .*degraded/ })
+      .first()
+      .waitFor();
+    await page.getByRole('button', { name: /Muster’s own: gateway is healthy/ }).waitFor();
     standIn.change('consumer-2', { status: 'HEALTHY', ...reasonFields({ kind: 'stable', forMs: 30000 }) });
   });
 
@@ -97,24 +107,25 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
     await box.waitFor();
     expect(await seriousFindings(page)).toEqual([]);
     await box.click();
-    await page.getByRole('heading', { name: 'billing is degraded. 14 of 15 take requests.' }).waitFor();
-    await page.getByRole('link', { name: /billing-4 Down\. Its process has ended/ }).waitFor();
+    await headerSays(page, 'billing degraded');
+    await page.getByRole('definition').getByText('14 / 15').waitFor();
+    await page.getByRole('link', { name: /billing-4 .*Down\. Its process has ended/ }).waitFor();
     await page.getByText(/^billing was up [\d.]+% of the time\. 1 outage\.$/).waitFor();
     await page.locator('aside a[href="/ui/group?name=billing&kafka=main"]').waitFor();
     expect(await seriousFindings(page)).toEqual([]);
     await page.locator('section', { hasText: 'Called by' }).getByRole('link', { name: 'orders' }).click();
-    await page.getByRole('heading', { name: /^orders is/ }).waitFor();
+    await headerSays(page, /^orders /);
     await page.getByRole('searchbox').fill('mailer');
     await page.keyboard.press('Enter');
     await page.getByRole('link', { name: 'As a table' }).click();
     await page.getByRole('link', { name: 'mailer', exact: true }).first().click();
-    await page.getByRole('heading', { name: 'mailer is serving.' }).waitFor();
+    await headerSays(page, 'mailer serving');
     expect(complaints).toEqual([]);
   });
 
   test('a lease shows its holder, its token and why the last holder lost it, and its name stays text', async () => {
     const { page, complaints } = await open(browser, `${gateway.url}/ui/leases`);
-    await page.getByRole('heading', { name: '2 leases are held.' }).waitFor();
+    await headerSays(page, 'Leases 2 held');
     const row = page.getByRole('row', { name: /^invoices/ });
     expect(await row.innerText()).toMatch(/billing-2[^]*1841470000000123[^]*billing-4 crashed/);
     await page.getByText('<b>export</b>').waitFor();
@@ -127,7 +138,7 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
   test('on a phone no reason is cut, and no page is wider than the screen', async () => {
     const { page } = await open(browser, 'about:blank', { viewport: { width: 390, height: 844 } });
     for (const [path, text] of [
-      ['', /^Degraded: billing-4/],
+      ['', /billing-4/],
       ['members', /Its process has ended/],
       ['services/billing', /Its process has ended/],
       ['topology', /declared by a tag/],
@@ -160,24 +171,24 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
 
   test('the history leads from all services to one outage, and to who was up then', async () => {
     const { page, complaints } = await open(browser, `${gateway.url}/ui/history`);
-    await page.getByRole('heading', { name: 'billing had downtime.' }).waitFor();
+    await headerSays(page, 'billing had downtime.');
     await page.getByRole('link', { name: '30 days' }).click();
     await page.getByText('40 h of this period is unknown').waitFor();
     await page.getByRole('link', { name: 'billing', exact: true }).click();
-    await page.getByRole('heading', { name: 'billing was up 99.94% of the known time.' }).waitFor();
+    await headerSays(page, 'billing was up 99.94% of the known time.');
     await page.getByRole('listitem').filter({ hasText: '12 min' }).locator('time').first().click();
     await page.getByText(/^0 of \d+ up$/).waitFor();
     await page.getByRole('button', { name: 'Who was up at' }).click();
     await page.getByLabel('Date and time').fill('2001-02-03T03:12');
     await page.getByRole('button', { name: 'Show' }).click();
-    await page.getByRole('heading', { name: 'Nothing is known about that moment.' }).waitFor();
+    await headerSays(page, 'Nothing is known about that moment.');
     expect(complaints).toEqual([]);
   });
 
   test('an order is given with a reason, and taken back in place', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/members?q=catalog-2`);
     await page.getByRole('checkbox', { name: 'Pick catalog-2', exact: true }).check();
-    await page.getByRole('button', { name: 'Drain' }).click();
+    await page.getByRole('button', { name: 'Drain', exact: true }).click();
     await page.getByLabel('Reason').fill('new kernel');
     await page.keyboard.press('Enter');
     await page.getByRole('button', { name: 'Undo' }).click();

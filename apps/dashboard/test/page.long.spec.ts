@@ -7,7 +7,7 @@ import { networkInterfaces } from 'node:os';
 import { reasonFields } from '@muster/explain';
 import { eventually, freePort, until } from '@muster/testing';
 import type { Browser, Page } from 'playwright-core';
-import { launch, open, seriousFindings } from '../testing/browser.ts';
+import { headerSays, launch, open, seriousFindings } from '../testing/browser.ts';
 import { CRASHED, fleetOf, type Scene, SCENES } from '../testing/fleet.ts';
 import { runGateway, type RunningGateway } from '../testing/gateway.ts';
 import { closedTo, PASSWORD, TOKEN } from '../testing/people.ts';
@@ -37,7 +37,6 @@ async function cluster(
   opened.push(() => gateway.close());
   return { standIn, gateway };
 }
-const heading = (page: Page, name: string | RegExp): Promise<void> => page.getByRole('heading', { name }).waitFor();
 
 /** Reachable from other machines, so that people have to sign in. */
 function closedCluster(env: Readonly<Record<string, string>> = {}): ReturnType<typeof cluster> {
@@ -68,7 +67,7 @@ test('an order after the end of the session asks for a sign-in in place, and a v
   await page.getByRole('dialog').getByText('Your session has ended.').waitFor();
   expect(await seriousFindings(page)).toEqual([]);
   await signIn(page, 'bob');
-  await heading(page, 'billing-1 is healthy.');
+  await headerSays(page, 'billing-1 healthy');
   expect(await page.getByRole('button', { name: 'Drain' }).count()).toBe(0);
   expect(standIn.actions).toEqual([]);
 });
@@ -92,7 +91,7 @@ test('an answer that takes longer than the pause between two requests is shown',
   const { page } = await open(browser, `${gateway.url}/ui/members`);
   await page.route('**/cluster/coordinators', (route) => setTimeout(() => void route.continue().catch(() => {}), 2500));
   await page.getByRole('link', { name: 'Coordinators' }).click();
-  expect(await page.getByRole('heading', { name: 'is the leader' }).innerText()).toContain('coordinator-2');
+  expect(await page.getByText(/\d is the leader/).innerText()).toContain('coordinator-2');
 });
 
 test('by keys alone: sign in, find the member that is down, read why, cordon it, take that back, sign out', async () => {
@@ -117,24 +116,24 @@ test('by keys alone: sign in, find the member that is down, read why, cordon it,
   await keyboard.press('ControlOrMeta+a');
   await keyboard.type(PASSWORD);
   await keyboard.press('Enter');
-  await heading(page, '2 of 120 members.');
+  await headerSays(page, '2 of 120 members.');
   await page.getByRole('dialog').waitFor({ state: 'detached' });
   expect(new URL(page.url()).search).toBe('?status=down');
   await keyboard.press('/');
   await keyboard.type('billing-4');
-  await heading(page, '1 of 120 members.');
+  await headerSays(page, '1 of 120 members.');
   await page.getByRole('searchbox').blur();
   await keyboard.press('j');
   await keyboard.press('Enter');
-  await heading(page, /^billing-4 is down/);
+  await headerSays(page, 'billing-4 down');
   await keyboard.press('g');
   await keyboard.press('m');
   await keyboard.press('/');
   await keyboard.type('catalog-2');
-  await heading(page, /^\d+ of 120 members/);
+  await headerSays(page, /\d+ of 120 members/);
   await page.getByRole('checkbox', { name: 'Pick catalog-2', exact: true }).focus();
   await keyboard.press('Space');
-  await page.getByRole('button', { name: 'Cordon' }).focus();
+  await page.getByRole('button', { name: 'Cordon', exact: true }).focus();
   await keyboard.press('Enter');
   await keyboard.type('disk is loud');
   await keyboard.press('Enter');
@@ -144,6 +143,8 @@ test('by keys alone: sign in, find the member that is down, read why, cordon it,
   expect(standIn.actions[0]).toMatchObject({ body: { reason: 'disk is loud', by: 'ada' } });
   await page.getByRole('button', { name: 'ada' }).focus();
   await keyboard.press('Enter');
+  // "Change password" comes first.
+  await keyboard.press('Tab');
   await keyboard.press('Tab');
   await keyboard.press('Enter');
   await page.getByRole('dialog', { name: 'Sign in' }).waitFor();
@@ -165,7 +166,7 @@ test('eight tabs share one stream by an address that is not loopback, share a si
     tabs.push(page);
     if (at === 7) await signIn(page, 'ada');
   }
-  for (const tab of tabs) await heading(tab, 'All 12 members are healthy.');
+  for (const tab of tabs) await headerSays(tab, 'All 12 members are healthy.');
   const headers = { authorization: `Bearer ${TOKEN}` };
   const watchers = async (): Promise<string> =>
     /^gateway_watchers(?:\{[^}]*\})? (\d+)$/m.exec(
@@ -180,11 +181,11 @@ test('eight tabs share one stream by an address that is not loopback, share a si
   }
   const [other] = tabs as [Page];
   await other
-    .getByRole('table')
+    .locator('#map')
     .getByRole('link', { name: /billing-1/ })
     .click();
   await drain(other);
-  await heading(other, 'billing-1 is out of rotation.');
+  await headerSays(other, 'billing-1 out of rotation');
   await context.close();
   await eventually('nobody watches', watchers, (count) => count === '0');
 });
@@ -192,7 +193,7 @@ test('eight tabs share one stream by an address that is not loopback, share a si
 test('the row under the pointer and the scroll position stay through 100 changes', async () => {
   const { standIn, gateway } = await cluster(1000, 'failures');
   const { page } = await open(browser, `${gateway.url}/ui/members`);
-  await heading(page, /^1,000 members/);
+  await headerSays(page, '1,000 members');
   expect(await page.locator('tbody tr').count()).toBeLessThan(80);
   await page.mouse.wheel(0, 9000);
   await page.mouse.move(400, 400);
@@ -221,9 +222,9 @@ test('the row under the pointer and the scroll position stay through 100 changes
 test('a gateway that stands still is told with the age of what is shown, and all that was missed is there afterwards', async () => {
   const { standIn, gateway } = await cluster(12, 'well');
   const { page } = await open(browser, gateway.url);
-  await heading(page, 'All 12 members are healthy.');
+  await headerSays(page, 'All 12 members are healthy.');
   gateway.process.kill('SIGSTOP');
-  await heading(page, 'This page has lost its connection to the gateway.');
+  await headerSays(page, 'This page has lost its connection to the gateway.');
   await page
     .getByRole('status')
     .filter({ hasText: /\d+ s old/ })
@@ -240,12 +241,12 @@ test('after a stream broke in the middle of a message nothing is missed, with on
   const wire = await Wire.to(gateway.url);
   opened.push(() => wire.close());
   const { page } = await open(browser, wire.url);
-  await heading(page, 'All 12 members are healthy.');
+  await headerSays(page, 'All 12 members are healthy.');
   expect(wire.count('snapshot')).toBe(1);
   wire.cutBefore('connection refused');
   for (const nodeId of ['orders-1', 'orders-2'])
     standIn.change(nodeId, { status: 'DOWN', ...reasonFields(CRASHED), healthScore: 0, changedAtUnixMs: Date.now() });
-  await heading(page, 'This page has lost its connection to the gateway.');
+  await headerSays(page, 'This page has lost its connection to the gateway.');
   wire.mend();
   await page.locator('main header').getByText('2 members are down.').waitFor();
   await page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
@@ -263,7 +264,7 @@ test('every filter is in the address, and survives a reload and the way back', a
   await page.getByRole('button', { name: 'Score' }).click();
   const wanted = { status: 'degraded,down', service: 'search', zone: 'zone-b', q: 'search-1', sort: 'score' };
   const isKept = async (): Promise<void> => {
-    await heading(page, '1 of 120 members.');
+    await headerSays(page, '1 of 120 members.');
     expect(Object.fromEntries(new URL(page.url()).searchParams)).toEqual(wanted);
     expect(await page.getByRole('combobox', { name: 'All zones' }).inputValue()).toBe('zone-b');
   };
@@ -271,7 +272,7 @@ test('every filter is in the address, and survives a reload and the way back', a
   await page.reload();
   await isKept();
   await page.getByRole('link', { name: 'search-11' }).click();
-  await heading(page, /^search-11 is down/);
+  await headerSays(page, 'search-11 down');
   await page.goBack();
   await isKept();
 });

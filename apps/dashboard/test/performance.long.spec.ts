@@ -48,19 +48,23 @@ afterAll(async () => {
     await page.getByText('2 did worse than 1.').waitFor();
     expect((await page.getByRole('rowheader').allTextContents()).slice(0, 2)).toEqual([
       expect.stringContaining('GET /tax'),
-      expect.stringMatching(/^GET \/orders\/:id\d+% on HTTP server at localhost/),
+      'GET /orders/:id',
     ]);
+    await page
+      .getByRole('row', { name: /^GET \/orders\/:id/ })
+      .getByRole('img', { name: /\d+% on HTTP server at localhost/ })
+      .waitFor();
     expect(await page.locator('body').textContent()).not.toMatch(/no route to it|No caller|consumer group/);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
     expect(await seriousFindings(page)).toEqual([]);
     // The server is a minute old, and its charts still cover the 15 minutes of their heading, in steps of 15 s.
-    const chart = page.locator('section', { hasText: 'The last 15 min' }).getByRole('slider').first();
+    const chart = page.locator('section', { hasText: 'Last 15 min' }).getByRole('slider').first();
     expect(await chart.getAttribute('aria-valuemin')).toBe('0');
     expect(Number(await chart.getAttribute('aria-valuemax'))).toBeGreaterThanOrEqual(59);
     await page.getByRole('link', { name: 'GET /orders/:id', exact: true }).click();
     await page.getByText('on average 0%').waitFor();
     await page.getByRole('link', { name: /^HTTP server at/ }).click();
-    await page.getByRole('columnheader', { name: 'Callers' }).waitFor();
+    await page.getByRole('heading', { name: 'Callers', exact: true }).waitFor();
     await page.goto(`${server.url}/ui/problem?key=service/orders`);
     await page.getByRole('slider', { name: 'Failures' }).waitFor();
     expect(complaints).toEqual([]);

@@ -10,7 +10,7 @@ import { programOf, ROOT, Service, TestServer } from '@muster/test-cluster';
 import { OwnPostgres } from '@muster/test-servers';
 import { freePort, Inbox, until as untilWithin } from '@muster/testing';
 import type { Browser, Page } from 'playwright-core';
-import { launch, open } from '../testing/browser.ts';
+import { headerSays, launch, open } from '../testing/browser.ts';
 
 const WAIT_MS = 180_000;
 const ARGS = [
@@ -82,8 +82,8 @@ afterAll(async () => {
 test('overview, topology and the problem agree on the cause, and its callers are affected, with their shares', async () => {
   process.kill(orders.pid, 'SIGUSR2');
   const page = await visit('');
-  await page.getByRole('link', { name: /^orders Failing, and the cause/ }).waitFor();
-  await page.getByRole('link', { name: /^web Affected: [89]\d% of requests/ }).waitFor();
+  await page.getByRole('row', { name: /^orders failing cause/ }).waitFor();
+  await page.getByRole('row', { name: /^web affected .* [89]\d%/ }).waitFor();
   await page.getByRole('link', { name: 'Topology', exact: true }).click();
   for (const name of [/^orders cause: failing/, /^web affected/, /^mobile affected/])
     await page.getByRole('link', { name }).first().waitFor();
@@ -92,8 +92,8 @@ test('overview, topology and the problem agree on the cause, and its callers are
   );
   firstLink = (JSON.parse(text) as Notification).data.problems.find(({ key }) => key === 'service/orders')?.link ?? '';
   await page.goto(firstLink);
-  await page.getByText(/^mobile: \d+% of requests failing$/).waitFor();
-  await page.getByRole('heading', { name: /^orders: HEAD \/orders, since/ }).waitFor();
+  await page.getByText(/mobile( and web)?: \d+% of requests failing$/).waitFor();
+  await page.getByRole('heading', { name: /^orders: HEAD \/orders$/ }).waitFor();
 }, 300_000);
 
 test('a restart of Muster during the outage draws no recovery, and no "since" starts anew', async () => {
@@ -130,9 +130,9 @@ test('a crash is charted for the whole service, and the first message still lead
   orders = startOrders();
   await until('the return', isCalm);
   const page = await visit(`problem?key=service/orders&opened=${crash.openedAtUnixMs}`);
-  await page.getByRole('heading', { name: /^orders, \d+ \w+, .* to / }).waitFor();
+  await page.getByRole('heading', { name: /^orders, \d+ \w+$/ }).waitFor();
   await page.goto(firstLink);
-  await page.getByRole('heading', { name: /^Resolved after .*HEAD \/orders returns 500/ }).waitFor();
+  await headerSays(page, /resolved.*HEAD \/orders returns 500/);
 }, 400_000);
 
 test('the queries of a database that is stopped stay listed, beside the calls that never reached it', async () => {
@@ -151,5 +151,5 @@ test('a service that has only jobs is listed by the command line, and its page s
   await server.answers('/cluster/dependencies', 'backups');
   const services = muster('services');
   await until('the list', () => /backups +only jobs/.test(services.output));
-  await (await visit('services/backups')).getByRole('heading', { name: 'backups runs only jobs.' }).waitFor();
+  await headerSays(await visit('services/backups'), 'backups only jobs');
 }, 300_000);

@@ -54,7 +54,7 @@ describeInBrowser('a provider', { count: 8, scene: 'well', hasQuietLogs: true },
       await page.locator('[name=password]').fill('any');
       await page.keyboard.press('Enter');
       await page.getByRole('button', { name: 'Continue' }).click();
-      await page.getByRole('heading', { name: /^The last change was/ }).waitFor();
+      await page.getByText(/^The last change was/).waitFor();
       expect(page.url()).toBe(`${closed.url}/ui/events?service=orders`);
       await page.getByRole('button', { name: /^ada/ }).click();
       await page.getByText('Your provider keeps your password.').waitFor();

@@ -2,7 +2,7 @@
 import { CoordinatorGroup, Member } from '@muster/test-cluster';
 import { Cable, freePort } from '@muster/testing';
 import type { Browser, Page } from 'playwright-core';
-import { launch, open, seriousFindings } from '../testing/browser.ts';
+import { headerSays, launch, open, seriousFindings } from '../testing/browser.ts';
 import { runGateway } from '../testing/gateway.ts';
 
 const WAIT_MS = 60_000;
@@ -19,8 +19,8 @@ afterEach(async () => {
 
 const heading = (page: Page, name: string | RegExp): Promise<void> =>
   page.getByRole('heading', { name }).waitFor({ timeout: WAIT_MS });
-const row = (page: Page, name: RegExp): Promise<void> =>
-  page.getByRole('listitem').getByRole('link', { name }).first().waitFor({ timeout: WAIT_MS });
+const row = (page: Page, text: RegExp): Promise<void> =>
+  page.getByRole('listitem').filter({ hasText: text }).first().waitFor({ timeout: WAIT_MS });
 
 test('a kill, a freeze, a lost zone and a lost quorum are each shown with their cause', async () => {
   const group = await CoordinatorGroup.start({
@@ -58,17 +58,17 @@ test('a kill, a freeze, a lost zone and a lost quorum are each shown with their 
   await heading(page, 'How we know');
   await page.getByText('It accepted connections, but did not answer').first().waitFor();
   frozen.resume();
-  await heading(page, 'orders-2 is healthy.');
+  await headerSays(page, 'orders-2 healthy', WAIT_MS);
 
   await page.getByRole('link', { name: 'Overview' }).click();
   for (const member of zone) member.pause();
-  await heading(page, /zone-b.* at once\. All services are still available/);
+  await headerSays(page, /zone-b.* at once\. All services are still available/, WAIT_MS);
   for (const member of zone) member.resume();
   await page.locator('main header').getByText('1 member is down.').waitFor({ timeout: 60_000 });
 
   for (const seat of group.seats) if (seat !== leader) seat.kill();
   await row(page, /coordinator-\d.*It is unreachable/);
-  await heading(page, 'The coordinators have no quorum. Requests are still routed.');
+  await headerSays(page, 'The coordinators have no quorum. Requests are still routed.', WAIT_MS);
   expect(await seriousFindings(page)).toEqual([]);
   await page.goto(`${gateway.url}/ui/members/orders-2`);
   await heading(page, 'How we know');
@@ -89,12 +89,12 @@ else
     opened.push(() => gateway.close());
     const { page } = await open(browser, gateway.url);
     await page.getByRole('button', { name: '1 healthy' }).waitFor();
-    await heading(page, 'No service has joined yet.');
+    await headerSays(page, 'No service has joined yet.', WAIT_MS);
     expect(await page.locator('pre').innerText()).toContain(`'${gateway.url}'`);
     cable.cut();
-    await heading(page, 'The shared backend is failing. Requests are still routed.');
+    await headerSays(page, 'The shared backend is failing. Requests are still routed.', WAIT_MS);
     await page.goto(`${gateway.url}/ui/members/gateway-1`);
     await heading(page, 'How we know');
     await page.getByRole('link', { name: 'Gateways', exact: true }).click();
-    await heading(page, 'in a critical state. The Redis server is not responding.');
+    await headerSays(page, /^Gateways critical.*The Redis server is not responding/, WAIT_MS);
   }, 120_000);

@@ -1,6 +1,6 @@
 /** The page of a problem that has left the list, and of one that cannot be read. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
-import { open, seriousFindings } from '../testing/browser.ts';
+import { headerSays, open, seriousFindings } from '../testing/browser.ts';
 import { browser, describeInBrowser, gateway } from '../testing/in-browser.ts';
 
 const KEY = 'dependency/db:5432';
@@ -29,9 +29,9 @@ describeInBrowser('records', { count: 21, scene: 'oncall' }, () => {
     const { page } = await open(browser, gateway.url);
     await page.route(RECORD, (route) => route.fulfill({ json: LAST_WEEK }));
     await page.goto(`${gateway.url}/${LINK}`);
-    await page.getByRole('heading', { name: /^Resolved after 43 s/ }).waitFor();
+    await headerSays(page, 'had a problem resolved');
     const text = await page.getByRole('main').innerText();
-    expect(text).toMatch(/Started\s.*:00\b[^]*Ended\s.*:43\b[^]*by linus/);
+    expect(text).toMatch(/Lasted\s+43 s[^]*Started\s.*:00\b[^]*Ended\s.*:43\b[^]*by linus/);
     expect(text).not.toContain('failing over to the replica');
     expect(await page.getByRole('button', { name: 'End:' }).count()).toBe(0);
     expect(await seriousFindings(page)).toEqual([]);
@@ -39,7 +39,7 @@ describeInBrowser('records', { count: 21, scene: 'oncall' }, () => {
 
   test('a problem that cannot be read is not called resolved, and neither is an unknown one', async () => {
     const { page } = await open(browser, `${gateway.url}/${LINK}`);
-    await page.getByRole('heading', { name: 'No such problem is known.' }).waitFor();
+    await headerSays(page, 'No such problem is known.');
     expect(await page.getByRole('main').innerText()).not.toMatch(/resolved/i);
     const fromView: ClusterProblems = {
       hasQuorum: true,
@@ -54,7 +54,7 @@ describeInBrowser('records', { count: 21, scene: 'oncall' }, () => {
       route.fulfill({ status: 503, json: { code: 'NO_COORDINATOR', message: 'none answers' } }),
     );
     await page.reload();
-    await page.getByRole('heading', { name: 'This problem cannot be read right now.' }).waitFor();
+    await headerSays(page, 'This problem cannot be read right now.');
     expect(await page.getByRole('main').innerText()).not.toMatch(/resolved/i);
   });
 });

@@ -11,7 +11,7 @@ import { Wire } from '../testing/wire.ts';
 
 interface Row {
   readonly path: string;
-  /** The headline that claims nothing. */
+  /** The title alone: without a badge or a finding, it claims nothing. */
   readonly blank: string;
   /** A text that only its data can bring. */
   readonly data: RegExp;
@@ -21,18 +21,18 @@ interface Row {
 
 const PAGES: readonly Row[] = [
   { path: '', blank: 'Overview', data: /refuses connections/ },
-  { path: 'problems', blank: 'Problems', data: /2 problems are open/ },
+  { path: 'problems', blank: 'Problems', data: /2 open/ },
   { path: 'problem?key=service/ledger', blank: 'Problem', data: /ledger is slow/ },
   { path: 'topology', blank: 'Topology', data: /web-storefront/ },
-  { path: 'services/billing', blank: 'billing', data: /billing is affected/ },
-  { path: 'dependency?address=db:5432', blank: 'db:5432.', data: /refuses connections/ },
+  { path: 'services/billing', blank: 'billing', data: /billing\s+affected/ },
+  { path: 'dependency?address=db:5432', blank: 'db:5432', data: /refuses connections/ },
   { path: 'members', blank: 'Members', data: /21 members/, kind: 'live' },
   { path: 'members?status=down', blank: 'Members', data: /2 of 21 members/, kind: 'live' },
-  { path: 'members/orders-1', blank: 'orders-1', data: /orders-1 is down/, kind: 'live' },
+  { path: 'members/orders-1', blank: 'orders-1', data: /orders-1\s+down/, kind: 'live' },
   { path: 'groups', blank: 'Consumer groups', data: /search-index/ },
   { path: 'group?name=billing', blank: 'Group billing', data: /90210/ },
   { path: 'leases', blank: 'Leases', data: /invoices/ },
-  { path: 'logs', blank: 'The newest records.', data: /Older records|Nothing older/, kind: 'once' },
+  { path: 'logs', blank: 'Logs', data: /Older records|Nothing older/, kind: 'once' },
   { path: 'events', blank: 'Events', data: /The last change was/, kind: 'once' },
   { path: 'history?from=24h', blank: 'History', data: /Member failures/, kind: 'once' },
   { path: 'history?at=1h', blank: 'History', data: /Members by service/, kind: 'once' },
@@ -55,7 +55,7 @@ interface Seen {
 
 const look = (page: Page): Promise<Seen> =>
   page.evaluate(`({
-    headline: document.querySelector('main h1')?.textContent.trim() ?? '',
+    headline: [...document.querySelectorAll('main > header :is(h1, p)')].map((part) => part.textContent.trim()).join(' '),
     text: document.title + '\\n' + (document.querySelector('main')?.innerText ?? ''),
   })`);
 
@@ -146,7 +146,7 @@ describeInBrowser('every page', { count: 21, scene: 'cause', hasQuietLogs: true 
         'unreadable',
         (seen, row) =>
           /nobody is home/i.test(seen.text) &&
-          (row.kind === 'live' || claimsNothing(seen, row) || seen.headline === 'The logs cannot be read.'),
+          (row.kind === 'live' || claimsNothing(seen, row) || seen.headline === 'Logs The logs cannot be read.'),
       );
 
       await context.unroute(READS);

@@ -45,7 +45,7 @@ describeInBrowser('trends', { count: 120, scene: 'failures' }, () => {
     const { page } = await open(browser, `${gateway.url}/ui/members/ledger-2`);
     await page.getByRole('slider', { name: 'Health score' }).waitFor();
     await page.getByRole('heading', { name: 'How we know' }).waitFor();
-    expect(await page.locator('main h2').first().textContent()).toBe('Time without a heartbeat');
+    expect(await page.locator('main h2').nth(1).textContent()).toBe('Time without a heartbeat');
     const href = await page.getByRole('link', { name: 'Logs around' }).first().getAttribute('href');
     expect(href).toMatch(/^\/ui\/logs\?member=ledger-2&around=\d{4}-/);
   });

@@ -64,3 +64,7 @@ export async function seriousFindings(page: Page): Promise<string[]> {
       nodes.map(({ target, failureSummary }) => `${id} ${target.join(' ')}: ${failureSummary}`),
     );
 }
+
+/** Waits until the title of the page, its badge or the line below them has this text, as in `orders-1 down`. */
+export const headerSays = (page: Page, text: string | RegExp, timeout?: number): Promise<void> =>
+  page.locator('main > header').filter({ hasText: text }).waitFor({ timeout });

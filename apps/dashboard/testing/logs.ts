@@ -57,6 +57,16 @@ export class Logs {
     return { items, nextCursor: last !== undefined && found.length > items.length ? keyOf(last) : null };
   }
 
+  count(query: URLSearchParams): object {
+    const [fromUnixMs, toUnixMs] = [Date.parse(query.get('from') ?? ''), Date.parse(query.get('to') ?? '')];
+    const length = Number(query.get('steps'));
+    const found = this.records.filter((record) => matches(query, record)).map(({ time }) => Date.parse(time));
+    const startOf = (step: number): number => fromUnixMs + Math.round((step * (toUnixMs - fromUnixMs)) / length);
+    const countIn = (step: number): number =>
+      found.filter((at) => at >= startOf(step) && at < startOf(step + 1)).length;
+    return { count: found.length, counts: Array.from({ length }, (_, step) => countIn(step)) };
+  }
+
   services(): object {
     return { services: [...new Set(this.records.map(({ service }) => service))] };
   }
@@ -95,12 +105,18 @@ export class Logs {
 
 const keyOf = ({ time, id }: StoredLog): string => time + id;
 
+/** A time, or an age such as `15m`. */
+function startOf(from: string): string {
+  const unitMs = { m: 60_000, h: 3_600_000, d: 86_400_000 }[from.slice(-1)];
+  return unitMs === undefined ? from : new Date(Date.now() - unitMs * Number.parseInt(from)).toISOString();
+}
+
 const send = (to: ServerResponse, event: string, id: number, data: object): void =>
   void to.write(`event: ${event}\nid: ${id}\ndata: ${JSON.stringify(data)}\n\n`);
 
 function matches(query: URLSearchParams, record: StoredLog): boolean {
   const tests: Record<string, (value: string) => boolean> = {
-    from: (value) => record.time >= value,
+    from: (value) => record.time >= startOf(value),
     to: (value) => record.time < value,
     level: (value) => value.split(',').includes(record.level),
     service: (value) => record.service === value,

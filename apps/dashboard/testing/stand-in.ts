@@ -14,6 +14,7 @@ import { leasesAnswer } from './leases.ts';
 import { Logs } from './logs.ts';
 import { problemHistoryOf } from './on-call.ts';
 import { groupOf, historyOf, pastOf } from './past.ts';
+import { performanceAnswer } from './performance.ts';
 import { problemsOf } from './problems.ts';
 import { whyOf } from './why.ts';
 
@@ -24,6 +25,8 @@ export class StandIn {
   private index = 5000;
   /** Members whose score changes in each second. Share, 0..1. */
   liveliness = 0.1;
+  /** Whether the services of the scene `cause` have rates and times. */
+  hasFigures = false;
   /** The operator actions received, unchanged. */
   readonly actions: { readonly path: string; readonly body: unknown }[] = [];
   private readonly timer: NodeJS.Timeout;
@@ -132,11 +135,13 @@ export class StandIn {
     if (path.startsWith('/api/cluster/sync/')) return { node_id: 'gateway-2', found: true, index: this.index };
     if (path === '/cluster/history') return historyOf(members, Date.now());
     if (path.startsWith('/history/')) return historyAnswer(members, path, query);
+    if (this.hasFigures && path.startsWith('/cluster/performance')) return performanceAnswer(path, query, Date.now());
     if (path === '/cluster/problems') return problemsOf(this.fleet);
     if (path === '/cluster/dependencies' && ['cause', 'oncall'].includes(this.fleet.scene ?? '')) return CALLS;
     if (path === '/cluster/problems/history') return problemHistoryOf(query.get('key'));
     if (path === '/cluster/groups') return groupsAnswer(query.get('group'));
     if (path === '/cluster/leases') return leasesAnswer(this.fleet.hasQuorum, Date.now());
+    if (path === '/logs/count') return this.logs.count(query);
     if (path === '/logs') return this.logs.page(query);
     if (path === '/logs/services') return this.logs.services();
     if (path === '/raft/status') return groupOf(this.fleet.hasQuorum);
@@ -154,7 +159,11 @@ export class StandIn {
   ): Promise<void> {
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);
-    const body = JSON.parse(Buffer.concat(chunks).toString() || '{}') as { by?: string; reason?: string } | null;
+    const body = JSON.parse(Buffer.concat(chunks).toString() || '{}') as {
+      by?: string;
+      reason?: string;
+      keep?: string;
+    } | null;
     this.actions.push({ path: request.url ?? '', body });
     const why: Reason = {
       kind: 'operator',
@@ -165,12 +174,7 @@ export class StandIn {
     const changedAtUnixMs = Date.now();
     if (action === 'evict')
       this.change(member.nodeId, { status: 'DOWN', healthScore: 0, ...reasonFields(why), changedAtUnixMs });
-    else
-      this.change(
-        member.nodeId,
-        { marks: action === 'drain' ? ['draining'] : action === 'cordon' ? ['cordoned'] : [] },
-        why,
-      );
+    else this.change(member.nodeId, { marks: marksAfter(member, action, body?.keep) }, why);
     response.writeHead(200, { 'content-type': 'application/json' });
     const now = this.fleet.members.get(member.nodeId);
     response.end(JSON.stringify({ changed: true, index: this.index, term: 7, member: now }));
@@ -183,4 +187,9 @@ export class StandIn {
     response.write(`event: snapshot\nid: ${this.index}\ndata: ${JSON.stringify(snapshot)}\n\n`);
     this.watchers.add(response);
   }
+}
+
+function marksAfter({ marks }: MemberStatusView, action: string, keep: string | undefined): MemberStatusView['marks'] {
+  if (action === 'uncordon') return marks.filter((mark) => mark === keep);
+  return action === 'adopt' ? marks : [...marks, action === 'drain' ? 'draining' : 'cordoned'];
 }

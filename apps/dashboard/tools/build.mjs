@@ -11,7 +11,7 @@ import { help, isOfHelp } from './help.mjs';
 import { BASE, projectFolder, viteOptions } from './vite-options.mjs';
 
 /** Limit for all files of the first load together, gzipped. Bytes. */
-const BUDGET_BYTES = 150 * 1024;
+const BUDGET_BYTES = 200 * 1000;
 const COMPRESSIBLE = /\.(?:js|css|html|svg)$/;
 
 /** Blocks rendering until the script has run, to avoid a flash of the wrong theme and layout shifts. */

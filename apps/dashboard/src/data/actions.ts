@@ -1,6 +1,7 @@
 /** The one way in which the page changes anything. An action is done, refused, or of unknown outcome. */
 import { mayHaveBeenDone } from '@muster/explain';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { useRef } from 'react';
 import { postAsUser } from './session.js';
 
 export type Outcome<T> =
@@ -24,9 +25,19 @@ export interface Action<Input, Result> {
 /** Whatever the outcome, everything is read again, so that the page shows what is really so. */
 export function useAction<Input, Result>(perform: (input: Input) => Promise<Result>): Action<Input, Result> {
   const client = useQueryClient();
+  // A second key press can come before the render that disables the button.
+  const isRunning = useRef(false);
   const { mutate, data, isPending, reset } = useMutation({
     mutationFn: perform,
-    onSettled: () => void client.invalidateQueries(),
+    onSettled: () => {
+      isRunning.current = false;
+      void client.invalidateQueries();
+    },
   });
-  return { run: mutate, result: data, isBusy: isPending, reset };
+  function run(input: Input): void {
+    if (isRunning.current) return;
+    isRunning.current = true;
+    mutate(input);
+  }
+  return { run, result: data, isBusy: isPending, reset };
 }

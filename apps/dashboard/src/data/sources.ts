@@ -1,5 +1,11 @@
 /** The reads that several views share. */
-import type { ClusterDependencies, ClusterProblems, CoordinatorsView, Topology } from '@muster/contracts';
+import type {
+  ClusterDependencies,
+  ClusterProblems,
+  CoordinatorsView,
+  ServicesPerformance,
+  Topology,
+} from '@muster/contracts';
 import { useRead } from './reads.js';
 
 /** A cluster without coordinators lacks some routes. */
@@ -18,5 +24,13 @@ export const useDependencies = (): ClusterDependencies | undefined =>
   useRead<ClusterDependencies>('/cluster/dependencies', {
     subject: 'the dependencies',
     everyMs: 3000,
+    absentAt: NO_SUCH_ROUTE,
+  }).value;
+
+/** Absent in a cluster without coordinators. */
+export const useServiceFigures = (): ServicesPerformance | undefined =>
+  useRead<ServicesPerformance>('/cluster/performance/services', {
+    subject: 'the figures',
+    everyMs: 10_000,
     absentAt: NO_SUCH_ROUTE,
   }).value;

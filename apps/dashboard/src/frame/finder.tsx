@@ -4,7 +4,7 @@ import { useLocation, useSearchParams } from 'wouter';
 import { withParam } from '../data/filter.js';
 import { serviceLink } from '../data/links.js';
 import { store } from '../data/store.js';
-import { NARROW, useMedia } from '../parts/use-media.js';
+
 import styles from './finder.module.css';
 
 export function Finder(): ReactNode {
@@ -35,7 +35,7 @@ export function Finder(): ReactNode {
         className={styles.finder}
         type="search"
         aria-label="Find a member or service"
-        placeholder={useMedia(NARROW) ? 'Find' : 'Member or service  /'}
+        placeholder="Find"
         onChange={isList ? ({ target }) => find(target.value.trim()) : undefined}
       />
     </form>

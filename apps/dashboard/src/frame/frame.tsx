@@ -1,13 +1,15 @@
 /** The frame around every page: navigation, live indicator and current user. */
 import type { ClusterLeases, ConsumerGroups } from '@muster/contracts';
-import type { ReactNode } from 'react';
+import { type ReactNode, useEffect, useRef } from 'react';
 import { Link, useLocation } from 'wouter';
 import { useClusterName, useIsKnown, useLacksQuorum, useLink } from '../data/hooks.js';
 import { Reads, useRead } from '../data/reads.js';
 import { useVisit } from '../data/session.js';
 import { useHasStorage } from '../parts/storage.js';
+import { ZONE } from '../parts/time.js';
 import { Finder } from './finder.js';
 import styles from './frame.module.css';
+import { TabIcon } from './icons.js';
 import { Keys } from './keys.js';
 import { LiveBadge } from './live-badge.js';
 import { SignedOut, SigningOut, SignInOver } from './sign-in.js';
@@ -41,8 +43,10 @@ export function Frame({ children }: { readonly children: ReactNode }): ReactNode
   return (
     <>
       <Reads key={`${number} ${isClosed}`}>
-        <Header />
-        {isClosed ? <SignedOut /> : children}
+        <div className={styles.shell}>
+          <Header />
+          {isClosed ? <SignedOut /> : children}
+        </div>
       </Reads>
       <SignInOver />
       <Keys />
@@ -55,6 +59,12 @@ function Header(): ReactNode {
   const here = tabOf(location);
   const unused = useUnusedTabs();
   const tabs = TABS.filter(({ path }) => path === here || !unused.includes(path));
+  const nav = useRef<HTMLElement>(null);
+  // On a phone, the tab of this page may lie beyond the edge. `scrollIntoView` would move the start of the Tab key too.
+  useEffect(() => {
+    const { offsetLeft = 0, offsetWidth = 0 } = nav.current?.querySelector<HTMLElement>('[aria-current]') ?? {};
+    nav.current?.scrollTo({ left: offsetLeft - (nav.current.clientWidth - offsetWidth) / 2 });
+  }, [here, tabs.length]);
   return (
     <>
       <a className={styles.skip} href="#main">
@@ -71,16 +81,20 @@ function Header(): ReactNode {
           Muster
           <Cluster />
         </Link>
-        <nav className={styles.nav} aria-label="Pages">
+        <Finder />
+        <nav ref={nav} className={styles.nav} aria-label="Pages">
           {tabs.map(({ path, name }) => (
             <Link key={path} href={path} aria-current={path === here ? 'page' : undefined}>
+              <TabIcon path={path} />
               {name}
             </Link>
           ))}
         </nav>
         <div className={styles.tools}>
-          <Finder />
           <LiveBadge />
+          <abbr className={styles.zone} title={`Times are in ${ZONE.name}. Messages give them in UTC.`}>
+            {ZONE.short}
+          </abbr>
           <button
             type="button"
             className={styles.icon}

@@ -5,7 +5,7 @@ import { Page } from '../parts/page.js';
 export const LostPage = (): ReactNode => (
   <Page
     title="No such page"
-    headline="There is no such page."
+
     lead={
       <>
         Go to the <Link href="/">overview</Link>.

@@ -12,12 +12,12 @@ export function onDemand<Props extends object>(
       title={title}
       headline="This page could not be loaded."
       lead="The gateway is not responding, or it has been upgraded."
-      below={<Button onClick={() => location.reload()}>Reload</Button>}
+      actions={<Button onClick={() => location.reload()}>Reload</Button>}
     />
   );
   const Loaded = lazy<ComponentType<Props>>(async () => ({ default: await load().catch(() => Missing) }));
   return (props) => (
-    <Suspense fallback={<Page title={title} headline={title} />}>
+    <Suspense fallback={<Page title={title} />}>
       <Loaded {...props} />
     </Suspense>
   );

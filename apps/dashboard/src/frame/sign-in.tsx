@@ -2,6 +2,7 @@
 import { asSentence, withStop } from '@muster/explain';
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import { useLink } from '../data/hooks.js';
+import { ask } from '../data/requests.js';
 import { signIn, staySignedOut, useVisit } from '../data/session.js';
 import { Button, Field } from '../parts/button.js';
 import { signInLink } from '../paths.js';
@@ -39,7 +40,14 @@ function SignIn({ isRequired, hasEnded }: { readonly isRequired: boolean; readon
   const dialog = useRef<HTMLDialogElement>(null);
   const [fault, setFault] = useState('');
   const [isAsking, setIsAsking] = useState(false);
-  useEffect(() => dialog.current?.showModal(), []);
+  const [hasProvider, setHasProvider] = useState(false);
+  useEffect(() => {
+    dialog.current?.showModal();
+    void ask<{ hasProvider: boolean }>('/api/session/methods').then((answer) =>
+      // Without an answer the link is offered, because it may be the only way in.
+      setHasProvider(answer.kind !== 'ok' || answer.value.hasProvider),
+    );
+  }, []);
   const submit = async (event: FormEvent<HTMLFormElement>): Promise<void> => {
     event.preventDefault();
     const fields = new FormData(event.currentTarget);
@@ -53,7 +61,9 @@ function SignIn({ isRequired, hasEnded }: { readonly isRequired: boolean; readon
       ref={dialog}
       className={styles.dialog}
       aria-labelledby="sign-in"
-      onCancel={(event) => (isRequired ? event.preventDefault() : staySignedOut())}
+      // Browsers close a dialog at the second Esc whatever its handlers say, so a required one opens again.
+      onCancel={(event) => isRequired && event.preventDefault()}
+      onClose={() => (isRequired ? dialog.current?.showModal() : staySignedOut())}
     >
       <h1 id="sign-in">Sign in</h1>
       <form className={styles.form} onSubmit={(event) => void submit(event)}>
@@ -69,9 +79,11 @@ function SignIn({ isRequired, hasEnded }: { readonly isRequired: boolean; readon
           Sign in
         </Button>
         {isRequired ? null : <Button onClick={staySignedOut}>Read without signing in</Button>}
-        <a className={styles.other} href={signInLink()}>
-          Other ways to sign in
-        </a>
+        {hasProvider && (
+          <a className={styles.other} href={signInLink()}>
+            Other ways to sign in
+          </a>
+        )}
       </form>
     </dialog>
   );

@@ -2,7 +2,7 @@
 import { formatNumber, type State, stateOf, STATES } from '@muster/explain';
 import { memo, type ReactNode } from 'react';
 import { useSearchParams } from 'wouter';
-import { type Filter, toggled } from '../data/filter.js';
+import { type Filter, matches, toggled } from '../data/filter.js';
 import { useMembers } from '../data/hooks.js';
 import { Shape } from './shape.js';
 import styles from './counts.module.css';
@@ -11,7 +11,10 @@ export const Counts = memo(function Counts({ filter }: { readonly filter: Filter
   const members = useMembers();
   const [, setParams] = useSearchParams();
   const counts = new Map<State, number>();
-  for (const member of members) counts.set(stateOf(member), (counts.get(stateOf(member)) ?? 0) + 1);
+  // Each count is what its button would show, so all other parts of the filter apply.
+  const others = { ...filter, states: [] };
+  for (const member of members)
+    if (matches(others, member)) counts.set(stateOf(member), (counts.get(stateOf(member)) ?? 0) + 1);
   // A selected state stays visible without members, so that it can be deselected.
   const shown = STATES.filter((state) => counts.has(state) || filter.states.includes(state));
   return (

@@ -61,6 +61,18 @@ function Lost({ why, isKnown }: { readonly why: string | null; readonly isKnown:
 
 /** The age is outside the alert, so that a screen reader does not repeat it each second. */
 function Failed({ message, gaps }: { readonly message: string; readonly gaps: readonly Gap[] }): ReactNode {
+  // The API names its own parameters, which the reader has never typed.
+  if (gaps.every(({ fault }) => fault?.statusCode === 400))
+    return (
+      <details>
+        <summary>
+          <span role="alert">
+            <b>{capital(namesOf(gaps))} cannot be shown for this address.</b> Choose another period or filter.
+          </span>
+        </summary>
+        {withStop(message)}
+      </details>
+    );
   const times = gaps.flatMap(({ readAtUnixMs }) => readAtUnixMs ?? []);
   return (
     <p>

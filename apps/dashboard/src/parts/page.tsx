@@ -1,50 +1,59 @@
-/** The layout of every page: a headline, an explanation, then the content. */
-import { type ReactNode, useEffect } from 'react';
+/** The layout of every page: a title with a badge of state, at most a line of text, then panels. */
+import { type ReactNode, useEffect, useState } from 'react';
+import { Badge, type Status } from './badge.js';
 import { Notices } from './notices.js';
 import styles from './page.module.css';
 
 export interface PageProps {
-  /** Title of the browser tab, before `· Muster`. */
+  /** Names the subject. It claims nothing, so it is there before any data. */
   readonly title: string;
-  /** The page's main finding. */
-  readonly headline: ReactNode;
-  /** Continues the headline in a muted style. */
+  /** Title of the browser tab, before `· Muster`. Default: `title`. */
+  readonly tab?: string;
+  readonly status?: Status | undefined;
+  /** A finding that the badge cannot hold. */
+  readonly headline?: ReactNode;
+  /** `rest` and `lead` continue the headline in a muted style. */
   readonly rest?: string;
-  /** A sentence or two below. */
   readonly lead?: ReactNode;
-  /** Below that: counts, filters. */
-  readonly below?: ReactNode;
-  /** Buttons, at the right of the headline. */
+  /** How the page is to be read. It stays behind a button. */
+  readonly about?: ReactNode;
+  /** Buttons, at the right of the title. */
   readonly actions?: ReactNode;
-  /** A picture above the narrow column. */
-  readonly picture?: ReactNode;
   readonly children?: ReactNode;
 }
 
-/** A longer `rest` is set smaller, below the headline. Characters. */
-const REST_LENGTH_MAX = 50;
-
-export function Page({ title, headline, rest = '', lead, below, actions, picture, children }: PageProps): ReactNode {
+export function Page(props: PageProps): ReactNode {
+  const { title, tab = title, status, headline, rest, lead, about, actions, children } = props;
+  const [isExplained, setIsExplained] = useState(false);
   useEffect(() => {
-    document.title = title === '' ? 'Muster' : `${title} · Muster`;
-  }, [title]);
+    document.title = tab === '' ? 'Muster' : `${tab} · Muster`;
+  }, [tab]);
   return (
     <main className={styles.page} id="main" tabIndex={-1}>
       <Notices />
       <header className={styles.top}>
-        <div className={styles.says}>
-          <h1 className={styles.headline}>
-            <span>{headline}</span>{' '}
-            {rest === '' ? null : (
-              <span className={rest.length > REST_LENGTH_MAX ? styles.long : styles.rest}>{rest}</span>
-            )}
+        <div className={styles.title}>
+          <h1>
+            <span>{title}</span> {status && <Badge of={status} />}
           </h1>
-          {lead === undefined || lead === '' ? null : <p className={styles.lead}>{lead}</p>}
-          {below === undefined ? null : <div className={styles.below}>{below}</div>}
+          {about ? (
+            <button
+              type="button"
+              className={styles.info}
+              aria-label="About this page"
+              aria-expanded={isExplained}
+              onClick={() => setIsExplained(!isExplained)}
+            />
+          ) : null}
         </div>
-        {actions === undefined ? null : <div className={styles.actions}>{actions}</div>}
-        {picture === undefined ? null : <div className={styles.picture}>{picture}</div>}
+        {headline || rest || lead ? (
+          <p className={styles.finding}>
+            <span>{headline}</span> {rest} {lead}
+          </p>
+        ) : null}
+        {actions ? <div className={styles.actions}>{actions}</div> : null}
       </header>
+      {isExplained && about ? <div className={styles.about}>{about}</div> : null}
       {children}
     </main>
   );
@@ -64,17 +73,16 @@ export interface SectionProps {
   readonly title: string;
   /** The heading is for screen readers only. */
   readonly isQuiet?: boolean;
-  /** In the narrow column. Where there is only one column, it comes before the main one. */
-  readonly isFirst?: boolean;
   /** A link or a button at the right of the heading. */
   readonly more?: ReactNode;
   readonly id?: string;
   readonly children: ReactNode;
 }
 
-export function Section({ title, isQuiet = false, isFirst = false, more, id, children }: SectionProps): ReactNode {
+/** A panel. */
+export function Section({ title, isQuiet = false, more, id, children }: SectionProps): ReactNode {
   return (
-    <section className={isFirst ? styles.first : styles.section} id={id}>
+    <section className={isQuiet ? styles.quiet : styles.section} id={id}>
       <div className={isQuiet ? styles.hidden : styles.sectionHead}>
         <h2>{title}</h2>
         {more}
@@ -83,6 +91,20 @@ export function Section({ title, isQuiet = false, isFirst = false, more, id, chi
     </section>
   );
 }
+
+/** A panel that is closed until it is wanted. */
+export const Disclosure = ({
+  title,
+  isOpen = false,
+  children,
+}: Pick<SectionProps, 'title' | 'children'> & { readonly isOpen?: boolean }): ReactNode => (
+  <details className={styles.disclosure} open={isOpen}>
+    <summary>
+      <h2>{title}</h2>
+    </summary>
+    {children}
+  </details>
+);
 
 /** For screen readers. */
 export const Hidden = ({ children }: { readonly children: ReactNode }): ReactNode => (

@@ -1,6 +1,6 @@
 /** Lists of problems: open ones, those that need attention first, and closed ones. */
-import type { ClusterProblems, Problem } from '@muster/contracts';
-import { affectedSentence, concerns, formatCount, formatEnd, hasKey, impactSentence } from '@muster/explain';
+import type { ClusterProblems, Mute, Problem } from '@muster/contracts';
+import { affectedName, concerns, formatCount, formatEnd, formatNames, hasKey } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import { changeOf } from '../data/changed-problem.js';
@@ -18,6 +18,7 @@ import { Ago, formatDayAndClock, formatDayAndMinute, formatMoment } from './time
 
 const ROWS_MAX = 6;
 const CLOSED_ROWS_MAX = 3;
+const NAMES_MAX = 4;
 
 /** The problems that concern one service. */
 export function Problems({
@@ -35,13 +36,7 @@ export function Problems({
   return <ProblemList of={{ ...answer, problems, omittedCount: 0 }} />;
 }
 
-export function ProblemList({
-  of,
-  title = 'Problems',
-}: {
-  readonly of: ClusterProblems | undefined;
-  readonly title?: string;
-}): ReactNode {
+export function ProblemList({ of }: { readonly of: ClusterProblems | undefined }): ReactNode {
   const [isWhole, setIsWhole] = useState(false);
   if (of === undefined) return null;
   const { problems, omittedCount, mutes, receivers } = of;
@@ -51,39 +46,15 @@ export function ProblemList({
     .toSorted((a, b) => Number(isHandled(a, mutes)) - Number(isHandled(b, mutes)))
     .slice(0, isWhole ? undefined : ROWS_MAX);
   return (
-    <Section title={title}>
-      <ul className={styles.rows}>
-        {shown.map((problem) => {
-          const mute = mutes.find(({ key }) => hasKey(problem, key));
-          return (
-            <li key={problem.key}>
-              <Link href={problemLink(problem.key)}>
-                <Shape state={shapeOf(problem)} label={problem.severity} />
-                <b>{problem.title}</b>
-                <Ago unixMs={changeOf(problem)?.atUnixMs ?? problem.openedAtUnixMs} className={styles.quiet} />
-                {problem.impact === undefined ? null : <span className={styles.reason}>{impactSentence(problem)}</span>}
-                {problem.affected === undefined ? null : (
-                  <span className={styles.reason}>{affectedSentence(problem)}</span>
-                )}
-                <span className={styles.reason}>
-                  {problem.reason}{' '}
-                  <span className={styles.quiet}>
-                    <FigureAge problem={problem} />
-                  </span>
-                  {mute === undefined ? null : (
-                    <span className={styles.quiet}> Muted until {formatDayAndMinute(mute.untilUnixMs)}.</span>
-                  )}
-                </span>
-                <BeganAs problem={problem} />
-                <Notes problem={problem} />
-              </Link>
-            </li>
-          );
-        })}
+    <section aria-label="Open problems">
+      <ul className={styles.cards}>
+        {shown.map((problem) => (
+          <Card key={problem.key} problem={problem} mute={mutes.find(({ key }) => hasKey(problem, key))} />
+        ))}
       </ul>
       {shown.length < problems.length ? (
         <p className={styles.note}>
-          <Button kind="plain" onClick={() => setIsWhole(true)}>
+          <Button onClick={() => setIsWhole(true)}>
             Show {formatCount(problems.length - shown.length, 'more problem')}
           </Button>
           {omittedCount > 0 && ` ${problems.length + omittedCount} are open in all.`}
@@ -96,7 +67,35 @@ export function ProblemList({
           The receiver “{name}” gets no notifications: {fault}.
         </p>
       ))}
-    </Section>
+    </section>
+  );
+}
+
+/** The cause and the harm. The evidence stays closed, because the problem's own page has it. */
+function Card({ problem, mute }: { readonly problem: Problem; readonly mute: Mute | undefined }): ReactNode {
+  const { key, severity, title, impact, reason, affected = [] } = problem;
+  return (
+    <li className={styles[severity]}>
+      <Link href={problemLink(key)}>
+        <Shape state={shapeOf(problem)} label={severity} />
+        <b>{title}</b>
+        <Ago unixMs={changeOf(problem)?.atUnixMs ?? problem.openedAtUnixMs} className={styles.quiet} />
+        {impact ? <span className={styles.reason}>{impact}</span> : null}
+        <Notes problem={problem} />
+        {mute && (
+          <span className={`${styles.reason} ${styles.quiet}`}>Muted until {formatDayAndMinute(mute.untilUnixMs)}</span>
+        )}
+        <span className={`${styles.reason} ${styles.quiet}`}>
+          <FigureAge problem={problem} />
+        </span>
+      </Link>
+      <details>
+        <summary aria-label={`Details of ${key}`} />
+        <p>{reason}</p>
+        {affected.length > 0 && <p>Affected: {formatNames(affected.map(affectedName), NAMES_MAX)}.</p>}
+        <BeganAs problem={problem} />
+      </details>
+    </li>
   );
 }
 
@@ -147,7 +146,7 @@ export function ClosedProblems({ title, of }: { readonly title: string; readonly
       </ul>
       {of.length <= CLOSED_ROWS_MAX ? null : (
         <p className={styles.note}>
-          <Button kind="plain" aria-expanded={isWhole} onClick={() => setIsWhole(!isWhole)}>
+          <Button aria-expanded={isWhole} onClick={() => setIsWhole(!isWhole)}>
             {isWhole ? 'Show fewer' : `Show all ${of.length}`}
           </Button>
         </p>

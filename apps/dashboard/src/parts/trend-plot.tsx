@@ -89,19 +89,22 @@ export function TrendPlot(props: TrendPlotProps): ReactNode {
   );
 }
 
+/** Times and extremes appear once a step is chosen, so that a page of plots is read at a glance. */
 function Caption(props: TrendPlotProps & { readonly step: number; readonly summary: string }): ReactNode {
   const { plot, step, summary, cursor, timeOf, hidesFigures = false, formatTime = formatClock } = props;
-  const hasTime = cursor !== null || (plot.values[step] ?? null) !== null;
+  const isRead = cursor !== null;
   return (
     <figcaption>
       <span>{plot.title}</span>
-      {hidesFigures && cursor === null ? null : (
+      {hidesFigures && !isRead ? null : (
         <span>
-          <b>{readingOf(plot, step)}</b> {hasTime && `at ${formatTime(timeOf(step))}`}
+          <b>{readingOf(plot, step)}</b> {isRead && `at ${formatTime(timeOf(step))}`}
         </span>
       )}
       <small>
-        {[plot.level?.text, !hidesFigures && summary, plot.isLog && 'log scale'].filter(Boolean).join(' · ')}
+        {[(isRead || !hidesFigures) && plot.level?.text, isRead && summary, plot.isLog && 'log scale']
+          .filter(Boolean)
+          .join(' · ')}
       </small>
     </figcaption>
   );

@@ -2,6 +2,7 @@
 import type { Trends } from '@muster/contracts';
 import { type ReactNode, useState } from 'react';
 import { useRead } from '../data/reads.js';
+import { Button } from './button.js';
 import { Section } from './page.js';
 import { formatClock } from './time.js';
 import { TrendPlot } from './trend-plot.js';
@@ -56,11 +57,7 @@ export function TrendSection(props: TrendSectionProps): ReactNode {
     cursorUnixMs === null
       ? null
       : Math.max(first, Math.min(steps - 1, Math.round((cursorUnixMs - fromUnixMs) / stepMs)));
-  const zoom = (
-    <button type="button" className={styles.zoom} onClick={() => setIsClose(!isClose)}>
-      {isClose ? 'Show all' : 'Show the last 10 minutes'}
-    </button>
-  );
+  const zoom = <Button onClick={() => setIsClose(!isClose)}>{isClose ? 'Zoom out' : 'Zoom in'}</Button>;
   return (
     <Section title={title} more={canZoom ? zoom : null}>
       <div className={styles.plots}>

@@ -1,15 +1,14 @@
 /** Shows the progress of consumer groups, and why any are stuck. */
 import type { ConsumerGroup, ConsumerGroups } from '@muster/contracts';
-import { reasonsOf, formatNumber } from '@muster/explain';
+import { reasonsOf } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { groupLink, memberLink } from '../../data/links.js';
 import { useRead } from '../../data/reads.js';
-import { Page } from '../../parts/page.js';
-import { Shape } from '../../parts/shape.js';
-import { LagCells, LagHeads } from './lag.js';
-import styles from './page.module.css';
-import { headlineOf, leadOf, GROUP_STATUSES } from './texts.js';
+import { Page, Section } from '../../parts/page.js';
+import { type Column, Table } from '../../parts/table.js';
+import { PROGRESS } from './columns.js';
+import { leadOf, statusOf } from './texts.js';
 
 const ROWS_MAX = 200;
 const MEMBERS_MAX = 4;
@@ -20,59 +19,49 @@ export function ConsumersPage(): ReactNode {
   return (
     <Page
       title="Consumer groups"
-      headline={value === undefined ? 'Consumer groups' : headlineOf(value)}
-      lead={value && leadOf(value)}
+      status={value && statusOf(value)}
+      {...(value?.kafkas.length === 0 ? { about: leadOf(value) } : { lead: value && leadOf(value) })}
     >
-      {groups.length === 0 ? null : (
-        <table className={styles.groups}>
-          <thead>
-            <tr>
-              <th scope="col">Group</th>
-              <th scope="col">State</th>
-              <LagHeads />
-              <th scope="col">Members</th>
-            </tr>
-          </thead>
-          <tbody>
-            {groups.slice(0, ROWS_MAX).map((one) => (
-              <Row key={`${one.kafka}/${one.group}`} one={one} namesKafka={kafkas.length > 1} />
-            ))}
-          </tbody>
-        </table>
+      {groups.length > 0 && (
+        <Section title="Groups" isQuiet>
+          <Table
+            rows={groups}
+            columns={[nameColumnOf(kafkas.length > 1), ...PROGRESS, ...DETAILS]}
+            keyOf={({ kafka, group }) => `${kafka}/${group}`}
+            shownMax={ROWS_MAX}
+          />
+        </Section>
       )}
-      {groups.length > ROWS_MAX ? (
-        <p>
-          These are the worst {ROWS_MAX} of {formatNumber(groups.length)} groups. <code>muster groups</code> lists all.
-        </p>
-      ) : null}
     </Page>
   );
 }
 
-function Row({ one, namesKafka }: { readonly one: ConsumerGroup; readonly namesKafka: boolean }): ReactNode {
-  const { kafka, group, state, members } = one;
-  const [shape, label] = GROUP_STATUSES[state] ?? GROUP_STATUSES.unknown;
-  return (
-    <tr>
-      <th scope="row">
-        <Shape state={shape} />
-        <Link href={groupLink(group, kafka)}>{namesKafka && kafka !== null ? `${group} (${kafka})` : group}</Link>
-      </th>
-      <td className={styles.state}>
-        {label}
-        {[...new Set(reasonsOf(one))].map((reason) => (
-          <small key={reason}>{reason}</small>
-        ))}
-      </td>
-      <LagCells {...one} />
-      <td className={styles.members}>
+const nameColumnOf = (namesKafka: boolean): Column<ConsumerGroup> => ({
+  name: 'Group',
+  sortBy: ({ group }) => group,
+  cell: ({ kafka, group }) => (
+    <Link href={groupLink(group, kafka)}>{namesKafka && kafka !== null ? `${group} (${kafka})` : group}</Link>
+  ),
+});
+
+const DETAILS: readonly Column<ConsumerGroup>[] = [
+  {
+    name: 'Why',
+    kind: 'text',
+    cell: (group) => Array.from(new Set(reasonsOf(group)), (reason) => <small key={reason}>{reason}</small>),
+  },
+  {
+    name: 'Members',
+    kind: 'text',
+    cell: ({ members }) => (
+      <>
         {members.slice(0, MEMBERS_MAX).map((nodeId) => (
           <Link key={nodeId} href={memberLink(nodeId)}>
             {nodeId}
           </Link>
         ))}
         {members.length > MEMBERS_MAX ? `and ${members.length - MEMBERS_MAX} more` : null}
-      </td>
-    </tr>
-  );
-}
+      </>
+    ),
+  },
+];

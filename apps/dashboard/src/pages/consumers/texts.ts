@@ -1,6 +1,6 @@
 /** Texts of the list of consumer groups. */
 import type { ConsumerGroups, ConsumptionState } from '@muster/contracts';
-import { kafkaProblems, formatCount, type State } from '@muster/explain';
+import { kafkaProblems, formatNumber, type State } from '@muster/explain';
 
 /** Worst first. */
 export const GROUP_STATUSES: Readonly<Record<ConsumptionState, readonly [State, string]>> = {
@@ -18,15 +18,15 @@ export const GROUP_STATUSES: Readonly<Record<ConsumptionState, readonly [State, 
 
 const NOTABLE_STATES = ['stuck', 'overtaken', 'falling-behind', 'unowned'] as const;
 
-export function headlineOf({ groups }: ConsumerGroups): string {
+export function statusOf({ groups }: ConsumerGroups): readonly [State, string] {
   for (const state of NOTABLE_STATES) {
     const { length } = groups.filter((group) => group.state === state);
-    if (length > 0)
-      return `${formatCount(length, 'consumer group is', 'consumer groups are')} ${GROUP_STATUSES[state][1]}.`;
+    if (length > 0) return [GROUP_STATUSES[state][0], `${formatNumber(length)} ${GROUP_STATUSES[state][1]}`];
   }
-  if (groups.length === 0) return 'No consumer group is known.';
-  const isSure = groups.every(({ state }) => state !== 'unknown');
-  return isSure ? 'No consumer group is stuck.' : 'No consumer group is known to be stuck.';
+  if (groups.length === 0) return ['unknown', 'none known'];
+  return groups.every(({ state }) => state !== 'unknown')
+    ? ['healthy', 'none stuck']
+    : ['unknown', 'none known to be stuck'];
 }
 
 export function leadOf(answer: ConsumerGroups): string {

@@ -1,82 +1,85 @@
 /** Who leads, how many may still fail, and who lags. */
-import type { CoordinatorsView } from '@muster/contracts';
-import { formatNumber, formatShort } from '@muster/explain';
+import type { CoordinatorsView, CoordinatorView } from '@muster/contracts';
+import { formatNumber } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { useCoordinators } from '../../data/sources.js';
-import { Columns, Page, Section } from '../../parts/page.js';
-import { Shape } from '../../parts/shape.js';
-import styles from './page.module.css';
-import { answerOf, coordinatorStatusOf } from './texts.js';
+import { Badge } from '../../parts/badge.js';
+import { Page, Section } from '../../parts/page.js';
+import { type Column, Table } from '../../parts/table.js';
+import { formatLatency } from '../../parts/trend-plots.js';
+import { answerOf, coordinatorStatusOf, groupStatusOf } from './texts.js';
 
 export function CoordinatorsPage(): ReactNode {
   const value = useCoordinators();
-  const says = value === undefined ? { headline: 'Coordinators' } : answerOf(value);
+  if (value === undefined) return <Page title="Coordinators" />;
+  const { lead, ...says } = answerOf(value);
+  const status = groupStatusOf(value);
+  const isWell = status?.[0] === 'healthy';
   return (
-    <Page title="Coordinators" {...says}>
-      {value === undefined || value.coordinators.length === 0 ? null : (
-        <Columns aside={<HowTheyDecide term={value.term} />}>
-          <Group coordinators={value.coordinators} />
-        </Columns>
+    <Page
+      title="Coordinators"
+      status={status}
+      {...says}
+      lead={isWell ? '' : lead}
+      about={status && <HowTheyDecide term={value.term} lead={isWell ? lead : ''} />}
+    >
+      {value.coordinators.length > 0 && (
+        <Section title="Coordinators" isQuiet>
+          <Table rows={value.coordinators} columns={COLUMNS} keyOf={({ nodeId }) => nodeId} />
+        </Section>
       )}
     </Page>
   );
 }
 
-const Group = ({ coordinators }: Pick<CoordinatorsView, 'coordinators'>): ReactNode => (
-  <table className={styles.group}>
-    <thead>
-      <tr>
-        <th scope="col">Name</th>
-        <th scope="col">State</th>
-        <th scope="col" className={styles.number}>
-          Entries behind
-        </th>
-        <th scope="col" className={styles.number}>
-          Round trip
-        </th>
-        <th scope="col">Address</th>
-      </tr>
-    </thead>
-    <tbody>
-      {coordinators.map((one) => {
-        const { shape, label, hint } = coordinatorStatusOf(one);
-        return (
-          <tr key={one.nodeId}>
-            <th scope="row">
-              <Shape state={shape} />
-              {one.nodeId}
-            </th>
-            <td>
-              {label}
-              {hint === '' ? null : <small>{hint}</small>}
-            </td>
-            <td className={styles.number} data-name="Behind">
-              {one.behind === null ? '–' : formatNumber(one.behind)}
-            </td>
-            <td className={styles.number} data-name="Round trip">
-              {one.rttMs === null ? '–' : one.rttMs < 10 ? `${one.rttMs.toFixed(1)} ms` : formatShort(one.rttMs)}
-            </td>
-            <td className={styles.address}>{one.httpUrl.replace(/^http:\/\//, '')}</td>
-          </tr>
-        );
-      })}
-    </tbody>
-  </table>
-);
+const COLUMNS: readonly Column<CoordinatorView>[] = [
+  {
+    name: 'Name',
+    sortBy: ({ nodeId }) => nodeId,
+    cell: ({ nodeId }) => nodeId,
+  },
+  {
+    name: 'State',
+    kind: 'state',
+    cell: (coordinator) => {
+      const { shape, label } = coordinatorStatusOf(coordinator);
+      return <Badge of={[shape, label]} />;
+    },
+  },
+  {
+    name: 'Entries behind',
+    sortBy: ({ behind }) => behind,
+    cell: ({ behind }) => (behind === null ? '–' : formatNumber(behind)),
+  },
+  {
+    name: 'Round trip',
+    sortBy: ({ rttMs }) => rttMs,
+    cell: ({ rttMs }) => (rttMs === null ? '–' : formatLatency(rttMs)),
+  },
+  {
+    name: 'Address',
+    kind: 'text',
+    cell: (coordinator) => (
+      <>
+        {coordinator.httpUrl.replace(/^http:\/\//, '')}
+        <small>{coordinatorStatusOf(coordinator).hint}</small>
+      </>
+    ),
+  },
+];
 
-const HowTheyDecide = ({ term }: Pick<CoordinatorsView, 'term'>): ReactNode => (
-  <Section title="How coordinators work">
-    <div className={styles.how}>
-      <p>
-        Every member sends its heartbeats to all coordinators. One of them is the leader, and proposes changes to the
-        state of members.
-      </p>
-      <p>A change takes effect once more than half of the coordinators have written it to disk.</p>
-      <p>When the leader fails, another is elected within about a second. Requests are still routed meanwhile.</p>
-      <p>
-        This is term {term}. Each election starts a new term, so a number that keeps growing means that the coordinators
-        keep losing contact.
-      </p>
-    </div>
-  </Section>
+const HowTheyDecide = ({ term, lead }: Pick<CoordinatorsView, 'term'> & { readonly lead: string }): ReactNode => (
+  <>
+    {lead && <p>{lead}</p>}
+    <p>
+      Every member sends its heartbeats to all coordinators. One of them is the leader, and proposes changes to the
+      state of members.
+    </p>
+    <p>A change takes effect once more than half of the coordinators have written it to disk.</p>
+    <p>When the leader fails, another is elected within about a second. Requests are still routed meanwhile.</p>
+    <p>
+      This is term {term}. Each election starts a new term, so a number that keeps growing means that the coordinators
+      keep losing contact.
+    </p>
+  </>
 );

@@ -47,6 +47,19 @@ export function answerOf({ leaderId, hasQuorum, mayFail, coordinators }: Coordin
   };
 }
 
+/** Undefined in a cluster without coordinators. */
+export function groupStatusOf({
+  hasQuorum,
+  leaderId,
+  coordinators,
+}: CoordinatorsView): readonly [State, string] | undefined {
+  if (coordinators.length === 0) return undefined;
+  if (!hasQuorum) return ['down', 'no quorum'];
+  if (leaderId === null) return ['suspected', 'electing'];
+  const isWell = coordinators.every((coordinator) => coordinatorStatusOf(coordinator).shape === 'healthy');
+  return isWell ? ['healthy', 'healthy'] : ['degraded', 'degraded'];
+}
+
 export interface CoordinatorStatus {
   readonly shape: State;
   readonly label: string;

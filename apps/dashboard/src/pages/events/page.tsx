@@ -6,15 +6,16 @@ import { withParam } from '../../data/filter.js';
 import { useEachSecond, useLiveChanges } from '../../data/hooks.js';
 import { memberLink } from '../../data/links.js';
 import { usePast } from '../../data/past.js';
+import { Badge } from '../../parts/badge.js';
 import { Button } from '../../parts/button.js';
 import { Choice, ServiceAndZone } from '../../parts/choice.js';
 import { LogsLink } from '../../parts/logs-link.js';
-import { Page } from '../../parts/page.js';
-import { Shape } from '../../parts/shape.js';
+import { Page, Section } from '../../parts/page.js';
+
 import { Moment, formatAge, formatClock } from '../../parts/time.js';
 import { type EventRow, eventRowsOf } from '../overview/event-rows.js';
 import styles from './page.module.css';
-import { countNew, filterIn, servicesIn, STATES } from './query.js';
+import { countNew, filterIn, servicesIn, STATES, withState } from './query.js';
 
 const PAGE = 100;
 /** Names shown in a collapsed row about several members. */
@@ -23,20 +24,23 @@ const STATE_NAMES = STATES.map(([word]) => word);
 
 export function EventsPage(): ReactNode {
   const [params] = useSearchParams();
-  const filter = filterIn(params);
+  const { state, ...filter } = filterIn(params);
   const [turn, setTurn] = useState(0);
   const { events, isAsking, hasMore, missing, more } = usePast(filter, PAGE, turn);
-  const rows = useMemo(() => eventRowsOf([], events ?? [], hasMore), [events, hasMore]);
+  const rows = useMemo(() => eventRowsOf([], withState(events ?? [], state), hasMore), [events, state, hasMore]);
   const services = useMemo(() => servicesIn(events ?? []), [events]);
   const changes = useLiveChanges();
-  const fresh = events === undefined ? 0 : countNew(changes, filter, rows[0]?.index ?? 0);
+  const fresh = events === undefined ? 0 : countNew(changes, { ...filter, state }, rows[0]?.index ?? 0);
   const isEmpty = events !== undefined && rows.length === 0;
   // New events wait behind a button so that no row moves, but an empty list has no row.
   const unlistedCount = isEmpty ? fresh : 0;
   useEffect(() => void (unlistedCount > 0 && setTurn((before) => before + 1)), [unlistedCount]);
-  const empty = params.size > 0 ? 'No events match.' : 'There are no events yet.';
+  const empty = params.size > 0 ? `No ${hasMore ? 'recent ' : ''}events match.` : 'There are no events yet.';
   return (
-    <Page title="Events" headline={isEmpty && fresh === 0 ? empty : <Headline newest={rows[0]} fresh={fresh} />}>
+    <Page
+      title="Events"
+      headline={isEmpty && fresh === 0 ? empty : events && <Headline newest={rows[0]} fresh={fresh} />}
+    >
       <div className={styles.tools}>
         <Filters />
         <div role="status">
@@ -47,11 +51,15 @@ export function EventsPage(): ReactNode {
           )}
         </div>
       </div>
-      <ol className={styles.rows}>
-        {rows.map((row) => (
-          <Row key={row.key} row={row} services={services} />
-        ))}
-      </ol>
+      {rows.length > 0 && (
+        <Section title="Changes" isQuiet>
+          <ol className={styles.rows}>
+            {rows.map((row) => (
+              <Row key={row.key} row={row} services={services} />
+            ))}
+          </ol>
+        </Section>
+      )}
       <div className={styles.end}>
         {hasMore ? (
           <Button onClick={more} disabled={isAsking}>
@@ -71,7 +79,7 @@ function Headline({ newest, fresh }: { readonly newest: EventRow | undefined; re
   const atUnixMs = newest?.atUnixMs ?? 0;
   const age = useEachSecond((now) => formatAge(now - atUnixMs));
   if (fresh > 0) return `${formatCount(fresh, 'change is', 'changes are')} newer than this list.`;
-  if (newest === undefined) return 'Events';
+  if (newest === undefined) return null;
   return `The last change was ${age} ago.`;
 }
 
@@ -91,9 +99,7 @@ function Filters(): ReactNode {
         </Button>
       )}
       {params.size === 0 ? null : (
-        <Button kind="plain" onClick={() => setParams(new URLSearchParams(), { replace: true })}>
-          Show all
-        </Button>
+        <Button onClick={() => setParams(new URLSearchParams(), { replace: true })}>Show all</Button>
       )}
     </form>
   );
@@ -119,9 +125,10 @@ function Row({ row, services }: { readonly row: EventRow; readonly services: Rea
   return (
     <li>
       <Moment unixMs={atUnixMs} className={styles.time} />
-      <Shape state={state} />
+      <span className={styles.state}>
+        <Badge of={[state, state]} />
+      </span>
       {nodeId === null ? <b>{name}</b> : <Link href={memberLink(nodeId)}>{name}</Link>}
-      <span className={styles.state}>{state}</span>
       <div className={styles.text}>
         {text}
         {nodeId !== null || nodeIds.length === 0 ? null : (

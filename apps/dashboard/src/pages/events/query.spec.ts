@@ -3,14 +3,17 @@ import { countNew, filterIn } from './query.js';
 
 test.each([
   ['', { status: '', service: '', zone: '', nodeId: '' }],
-  ['status=suspected&service=search', { status: 'SUSPECT', service: 'search', zone: '', nodeId: '' }],
-  ['status=DOWN&zone=%20zone-b', { status: 'DOWN', service: '', zone: 'zone-b', nodeId: '' }],
+  [
+    'status=suspected&service=search',
+    { state: 'suspected', status: 'SUSPECT', service: 'search', zone: '', nodeId: '' },
+  ],
+  ['status=DOWN&zone=%20zone-b', { state: 'down', status: 'DOWN', service: '', zone: 'zone-b', nodeId: '' }],
   ['status=odd&nodeId=a%26b', { status: '', service: '', zone: '', nodeId: 'a&b' }],
 ])('the address ?%s names a filter', (query, filter) => expect(filterIn(new URLSearchParams(query))).toEqual(filter));
 
 test('new entries count once, after the newest one that is shown, and only where the filter lets them through', () => {
   const member = (index: number, nodeId: string, service: string): LiveChange =>
-    ({ kind: 'member', index, term: 1, member: { nodeId, service, zone: 'z', status: 'DOWN' } }) as never;
+    ({ kind: 'member', index, term: 1, member: { nodeId, service, zone: 'z', status: 'DOWN', marks: [] } }) as never;
   const brakes = { kind: 'brakes', index: 9, term: 1, brakes: [], atUnixMs: 0 } as LiveChange;
   const changes = [
     brakes,
@@ -21,5 +24,5 @@ test('new entries count once, after the newest one that is shown, and only where
   ];
   expect(countNew(changes, {}, 5)).toBe(3);
   expect(countNew(changes, { service: 'search' }, 5)).toBe(1);
-  expect(countNew(changes, { status: 'HEALTHY' }, 5)).toBe(0);
+  expect(countNew(changes, { state: 'healthy' }, 5)).toBe(0);
 });

@@ -96,14 +96,14 @@ test('a group is never taken from another Kafka than the one asked for', () => {
 });
 
 test('the headline gives state, reason and lag', () => {
-  expect(headingOf(stuck({ kind: 'failing', ...AT, offset: 7, count: 6, error: '' })).rest).toBe(
+  expect(headingOf(stuck({ kind: 'failing', ...AT, offset: 7, count: 6, error: '' })).headline).toBe(
     'A record keeps failing.',
   );
   expect(
     headingOf({ ...GROUP, state: 'unknown', detail: 'the group is rebalancing', lagRecords: 1200, lagSeconds: 4 }),
   ).toEqual({
-    headline: 'The state of group billing is unknown.',
-    rest: '',
+    status: ['out of rotation', 'unknown'],
+    headline: '',
     lead: 'The group is rebalancing. 1,200 records are waiting, the oldest for 4 s.',
   });
 });

@@ -1,6 +1,14 @@
 /** What the page of a consumer group says, and the order of its partitions. Pure. */
 import type { ConsumerGroup, ConsumerVerdict, GroupPartition } from '@muster/contracts';
-import { asSentence, errorOfVerdict, formatCount, formatSeconds, formatWithoutError, plain } from '@muster/explain';
+import {
+  asSentence,
+  errorOfVerdict,
+  formatCount,
+  formatSeconds,
+  formatWithoutError,
+  plain,
+  type State,
+} from '@muster/explain';
 import { GROUP_STATUSES } from '../consumers/texts.js';
 
 /** A consumer that stands still. Each part that its verdict does not name is undefined. */
@@ -66,21 +74,18 @@ export function partitionsOf(group: ConsumerGroup): GroupPartition[] {
 export const groupIn = (groups: readonly ConsumerGroup[], kafka: string | null): ConsumerGroup | undefined =>
   groups.find((one) => one.kafka === kafka) ?? groups.find((one) => kafka === null || one.kafka === null);
 
-export function headingOf(one: ConsumerGroup): { headline: string; rest: string; lead: string } {
-  const { group, state, detail, lagRecords, lagSeconds } = one;
+export function headingOf(one: ConsumerGroup): { status: readonly [State, string]; headline: string; lead: string } {
+  const { state, detail, lagRecords, lagSeconds } = one;
   const standstills = standstillsOf(one);
-  const name = plain(group);
+
   const age = lagSeconds ? `, the oldest for ${formatSeconds(lagSeconds * 1000)}` : '';
   const lag =
     lagRecords === null
       ? ''
       : `${lagRecords === 0 ? 'No records are waiting' : formatCount(lagRecords, 'record is waiting', 'records are waiting')}${age}.`;
   return {
-    headline:
-      state === 'unknown'
-        ? `The state of group ${name} is unknown.`
-        : `Group ${name} is ${(GROUP_STATUSES[state] ?? GROUP_STATUSES.unknown)[1]}.`,
-    rest: one.reasons?.some(({ reasonFacts }) => reasonFacts?.kind === 'failing') ? 'A record keeps failing.' : '',
+    status: GROUP_STATUSES[state] ?? GROUP_STATUSES.unknown,
+    headline: one.reasons?.some(({ reasonFacts }) => reasonFacts?.kind === 'failing') ? 'A record keeps failing.' : '',
     lead: `${standstills.length > 0 ? '' : asSentence(plain(detail))} ${lag}`.trim(),
   };
 }

@@ -1,20 +1,19 @@
 /** One consumer group: why it is stuck, and its partitions. */
 import type { ConsumerGroup, ConsumerGroups, GroupPartition } from '@muster/contracts';
 import { kafkaProblems, plain, formatNumber } from '@muster/explain';
-import { type ReactNode, useMemo, useState } from 'react';
+import { type ReactNode, useMemo } from 'react';
 import { Link, Redirect, useSearchParams } from 'wouter';
 import { nowUnixMs } from '../../data/clock.js';
 import { useMember } from '../../data/hooks.js';
 import { memberLink } from '../../data/links.js';
 import { useRead } from '../../data/reads.js';
-import { Button } from '../../parts/button.js';
+
 import { LogsLink } from '../../parts/logs-link.js';
 import { Page, Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
+import { type Column, Table } from '../../parts/table.js';
 import { GroupTrends } from '../../parts/trends.js';
-import { LagCells, LagHeads } from '../consumers/lag.js';
-import table from '../consumers/page.module.css';
-import { GROUP_STATUSES } from '../consumers/texts.js';
+import { PROGRESS } from '../consumers/columns.js';
 import { groupIn, partitionsOf, type Standstill, standstillsOf, headingOf } from './findings.js';
 import styles from './page.module.css';
 
@@ -29,7 +28,7 @@ export function GroupPage(): ReactNode {
   if (path === null) return <Redirect to="/groups" replace />;
   const group = value && groupIn(value.groups, params.get('kafka') || null);
   const title = `Group ${plain(name)}`;
-  const absent = { headline: value === undefined ? title : `No consumer group ${plain(name)} is known.` };
+  const absent = { headline: value && `No consumer group ${plain(name)} is known.` };
   return (
     <Page title={title} {...(group === undefined ? absent : headingOf(group))}>
       <div className={styles.body}>
@@ -84,10 +83,8 @@ function Stuck({ nodeId, reason, topic, partition, offset, error, stillMs }: Sta
 }
 
 function Partitions({ group }: { readonly group: ConsumerGroup }): ReactNode {
-  const [isAll, setIsAll] = useState(false);
   const all = useMemo(() => partitionsOf(group), [group]);
-  const shown = isAll ? all : all.slice(0, ROWS_FIRST);
-  const of = shown.length < all.length ? `the worst ${shown.length} of ` : '';
+
   if (all.length === 0)
     return (
       <Section title="Partitions">
@@ -96,7 +93,7 @@ function Partitions({ group }: { readonly group: ConsumerGroup }): ReactNode {
             ? 'Only its members report this group. For its partitions, set groups.kafka at the coordinators to the Kafka that it reads.'
             : 'The brokers report no partitions for this group.'}
         </p>
-        <p className={table.members}>
+        <p className={styles.members}>
           {group.members.length === 0 ? null : 'Members: '}
           {group.members.map((nodeId) => (
             <Link key={nodeId} href={memberLink(nodeId)}>
@@ -107,56 +104,31 @@ function Partitions({ group }: { readonly group: ConsumerGroup }): ReactNode {
       </Section>
     );
   return (
-    <Section title="Partitions" more={`${of}${formatNumber(all.length)} in Kafka "${group.kafka}"`}>
-      <table className={`${table.groups} ${styles.partitions}`}>
-        <thead>
-          <tr>
-            <th scope="col">Topic and partition</th>
-            <th scope="col">State</th>
-            <LagHeads />
-            <th scope="col" className={table.number}>
-              Committed offset
-            </th>
-            <th scope="col">Owner</th>
-          </tr>
-        </thead>
-        <tbody>
-          {shown.map((one) => (
-            <Row key={`${one.topic}/${one.partition}`} {...one} />
-          ))}
-        </tbody>
-      </table>
-      {of === '' ? null : <Button onClick={() => setIsAll(true)}>Show all partitions</Button>}
+    <Section title="Partitions" more={`${formatNumber(all.length)} in Kafka "${group.kafka}"`}>
+      <Table
+        rows={all}
+        columns={COLUMNS}
+        keyOf={({ topic, partition }) => `${topic}/${partition}`}
+        shownMax={ROWS_FIRST}
+      />
     </Section>
   );
 }
 
-function Row(one: GroupPartition): ReactNode {
-  const { topic, partition, state, detail, offset, owner } = one;
-  const [shape, label] = GROUP_STATUSES[state] ?? GROUP_STATUSES.unknown;
-  return (
-    <tr>
-      <th scope="row">
-        <Shape state={shape} />
-        {topic} · {partition}
-      </th>
-      <td className={table.state}>
-        {label}
-        <small>{plain(detail)}</small>
-      </td>
-      <LagCells {...one} />
-      <td className={table.number} data-name="Offset">
-        {offset ?? '–'}
-      </td>
-      <td className={styles.owner}>
-        {owner === null ? (
-          'nobody'
-        ) : owner.nodeId === null ? (
-          plain(`${owner.clientId} at ${owner.host.replace(/^\//, '')}`)
-        ) : (
-          <Link href={memberLink(owner.nodeId)}>{owner.nodeId}</Link>
-        )}
-      </td>
-    </tr>
-  );
+const COLUMNS: readonly Column<GroupPartition>[] = [
+  {
+    name: 'Partition',
+    sortBy: ({ topic, partition }) => `${topic} ${partition}`,
+    cell: ({ topic, partition }) => `${topic} · ${partition}`,
+  },
+  ...PROGRESS,
+  { name: 'Offset', sortBy: ({ offset }) => offset, cell: ({ offset }) => offset ?? '–' },
+  { name: 'Why', kind: 'text', cell: ({ detail }) => detail && <small>{plain(detail)}</small> },
+  { name: 'Owner', kind: 'text', sortBy: ({ owner }) => owner?.nodeId ?? owner?.clientId, cell: ownerOf },
+];
+
+function ownerOf({ owner }: GroupPartition): ReactNode {
+  if (owner === null) return 'nobody';
+  if (owner.nodeId === null) return plain(`${owner.clientId} at ${owner.host.replace(/^\//, '')}`);
+  return <Link href={memberLink(owner.nodeId)}>{owner.nodeId}</Link>;
 }

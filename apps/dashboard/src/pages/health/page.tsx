@@ -5,7 +5,7 @@ import { useEachSecond } from '../../data/hooks.js';
 import { useRead } from '../../data/reads.js';
 import { byName } from '../../data/store.js';
 import { Button } from '../../parts/button.js';
-import { Columns, Page, Section } from '../../parts/page.js';
+import { Page, Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { Ago, formatAge } from '../../parts/time.js';
 import { signInLink } from '../../paths.js';
@@ -23,8 +23,8 @@ export function HealthPage(): ReactNode {
   return (
     <Page
       title="Gateways"
-      {...(shown === undefined ? { headline: 'Gateways' } : answerOf(shown))}
-      lead={shown === undefined ? undefined : <CheckedAt of={shown} />}
+      {...(shown && answerOf(shown))}
+      about={<HowItWorks />}
       actions={
         <>
           <Button kind="main" disabled={isAsking} onClick={() => ask(true)}>
@@ -56,8 +56,15 @@ const inOrder = (nodes: FleetHealth['nodes']): FleetHealth['nodes'] =>
   nodes.toSorted((a, b) => byName({ nodeId: a.node_id }, { nodeId: b.node_id }));
 
 const Result = ({ of }: { readonly of: FleetHealth }): ReactNode => (
-  <Columns aside={<HowItWorks />}>
-    <Section title="Findings">
+  <>
+    <Section
+      title="Findings"
+      more={
+        <span>
+          <CheckedAt of={of} />
+        </span>
+      }
+    >
       <ul className={styles.findings}>
         {findingsOf(of).map(({ name, state, text, more }) => (
           <li key={name}>
@@ -101,16 +108,14 @@ const Result = ({ of }: { readonly of: FleetHealth }): ReactNode => (
         </tbody>
       </table>
     </Section>
-  </Columns>
+  </>
 );
 
 const HowItWorks = (): ReactNode => (
-  <Section title="How gateways work together">
-    <div className={styles.how}>
-      <p>All gateways are equal. A load balancer in front sends people to any of them.</p>
-      <p>With a shared session store, people stay signed in when their gateway fails.</p>
-      <p>Each sends heartbeats. After 15 s without one it counts as degraded, after 30 s as offline.</p>
-      <p>The check writes a value here, and reads it back through the backend and through the other gateways.</p>
-    </div>
-  </Section>
+  <>
+    <p>All gateways are equal. A load balancer in front sends people to any of them.</p>
+    <p>With a shared session store, people stay signed in when their gateway fails.</p>
+    <p>Each sends heartbeats. After 15 s without one it counts as degraded, after 30 s as offline.</p>
+    <p>The check writes a value here, and reads it back through the backend and through the other gateways.</p>
+  </>
 );

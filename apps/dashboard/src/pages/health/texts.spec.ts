@@ -39,29 +39,29 @@ const lost: FleetHealth['backend'] = {
 };
 
 test.each<[Partial<FleetHealth>, string]>([
-  [{}, 'The gateways are healthy. The cluster can lose 2 of 3 gateways.'],
-  [
-    { overall: 'degraded', failover: failover(1) },
-    'The gateways are degraded. Only one gateway is healthy, so there is no failover.',
-  ],
+  [{}, 'healthy: The cluster can lose 2 of 3 gateways.'],
+  [{ overall: 'degraded', failover: failover(1) }, 'degraded: Only one gateway is healthy, so there is no failover.'],
   [
     { overall: 'degraded', nodes: [node('a')], failover: failover(1) },
-    'The gateway is healthy. It is the only one, so there is no failover.',
+    'healthy: It is the only one, so there is no failover.',
   ],
   [
     {
       overall: 'degraded',
       backend: { ...lost, connected: true, type: 'coordinators', error: 'no majority of the coordinators is heard' },
     },
-    'The gateways are degraded. No majority of the coordinators is heard.',
+    'degraded: No majority of the coordinators is heard.',
   ],
-  [{ overall: 'critical', failover: failover(0) }, 'The gateways are in a critical state. No gateway is healthy.'],
-  [{ overall: 'critical', backend: lost }, 'The gateways are in a critical state. The Redis server is not responding.'],
+  [{ overall: 'critical', failover: failover(0) }, 'critical: No gateway is healthy.'],
+  [{ overall: 'critical', backend: lost }, 'critical: The Redis server is not responding.'],
   [
     { overall: 'critical', backend: { ...lost, type: 'coordinators' } },
-    'The gateways are in a critical state. The coordinators are not responding.',
+    'critical: The coordinators are not responding.',
   ],
-])('%j is answered with: %s', (more, text) => expect(Object.values(answerOf(found(more))).join(' ')).toBe(text));
+])('%j is answered with: %s', (more, text) => {
+  const { status, rest } = answerOf(found(more));
+  expect(`${status[1]}: ${rest}`).toBe(text);
+});
 
 test('each part of the check has its finding, with the cause where it is bad', () => {
   expect(findingsOf(found({})).map(({ state, text, more }) => `${state}: ${text} ${more}`.trim())).toEqual([

@@ -4,9 +4,16 @@ import { asSentence, formatCount, type State } from '@muster/explain';
 
 type Node = FleetHealth['nodes'][number];
 
-const OVERALL = { healthy: 'healthy', degraded: 'degraded', critical: 'in a critical state' } as const;
+const OVERALL = {
+  healthy: ['healthy', 'healthy'],
+  degraded: ['degraded', 'degraded'],
+  critical: ['down', 'critical'],
+} as const;
 
-export function answerOf({ overall, backend, nodes, failover }: FleetHealth): { headline: string; rest: string } {
+export function answerOf({ overall, backend, nodes, failover }: FleetHealth): {
+  status: readonly [State, string];
+  rest: string;
+} {
   const spare = Math.max(0, failover.healthy_nodes - 1);
   const rest = !backend.connected
     ? `${says({ ...backend, host: '' }, 'is', 'are')} not responding.`
@@ -20,9 +27,8 @@ export function answerOf({ overall, backend, nodes, failover }: FleetHealth): { 
             : 'Only one gateway is healthy, so there is no failover.'
           : `The cluster can lose ${spare} of ${formatCount(nodes.length, 'gateway')}.`;
   // The API calls every single gateway degraded, but one may be all that is wanted.
-  if (nodes.length === 1 && overall === 'degraded' && backend.error === null)
-    return { headline: 'The gateway is healthy.', rest };
-  return { headline: `The ${nodes.length === 1 ? 'gateway is' : 'gateways are'} ${OVERALL[overall]}.`, rest };
+  if (nodes.length === 1 && overall === 'degraded' && backend.error === null) return { status: OVERALL.healthy, rest };
+  return { status: OVERALL[overall], rest };
 }
 
 /** Display names of the backends, and whether each is plural. */

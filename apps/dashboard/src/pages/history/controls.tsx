@@ -3,11 +3,15 @@ import type { Period } from '@muster/contracts';
 import { type ReactNode, useState } from 'react';
 import { Link, useLocation, useSearchParams } from 'wouter';
 import { nowUnixMs } from '../../data/clock.js';
-import { Button, Field } from '../../parts/button.js';
+import { Button, Field, Segments } from '../../parts/button.js';
+import { checkPeriod } from './check-period.js';
 import { fieldValue, FROM_DEFAULT, historyHref, iso, presets } from './address.js';
 import styles from './controls.module.css';
 
 type Fields = readonly (readonly [name: 'from' | 'to' | 'at', label: string, unixMs: number])[];
+
+/** In ISO 8601, by the name of the field. */
+type Times = Readonly<Record<string, string>>;
 
 interface ControlsProps {
   readonly period: Period | undefined;
@@ -26,9 +30,14 @@ export function Controls({ period, isFitted = false }: ControlsProps): ReactNode
     </button>
   );
   const close = (): void => setOpen(null);
+  const [, go] = useLocation();
+  const show = (times: Times): void => {
+    go(historyHref(params, { at: '', ...times }));
+    close();
+  };
   return (
-    <>
-      <nav className={styles.choices} aria-label="Period">
+    <div>
+      <Segments label="Period">
         {presets(nowUnixMs()).map(({ label, from, to }) => (
           <Link
             key={label}
@@ -41,33 +50,36 @@ export function Controls({ period, isFitted = false }: ControlsProps): ReactNode
         ))}
         {toggle('period', 'Other period…')}
         {toggle('moment', 'Who was up at…')}
-      </nav>
+      </Segments>
       {open === 'period' ? (
         <TimeForm
-          onDone={close}
+          onShow={show}
           fields={[
             ['from', 'From', fromUnixMs],
             ['to', 'To', toUnixMs],
           ]}
         />
       ) : null}
-      {open === 'moment' ? <TimeForm onDone={close} fields={[['at', 'Date and time', toUnixMs]]} /> : null}
-    </>
+      {open === 'moment' ? <TimeForm onShow={show} fields={[['at', 'Date and time', toUnixMs]]} /> : null}
+    </div>
   );
 }
 
-function TimeForm({ fields, onDone }: { readonly fields: Fields; readonly onDone: () => void }): ReactNode {
-  const [params] = useSearchParams();
-  const [, go] = useLocation();
+export function TimeForm({
+  fields,
+  onShow,
+}: {
+  readonly fields: Fields;
+  readonly onShow: (times: Times) => void;
+}): ReactNode {
   // A refresh of the page's data must not change the fields while somebody types.
   const [initial] = useState(fields);
   const submit = (form: FormData): void => {
     const times = initial.map(([name]) => [name, iso(Date.parse(form.get(name) as string))] as const);
-    go(historyHref(params, { at: '', ...Object.fromEntries(times) }));
-    onDone();
+    onShow(Object.fromEntries(times));
   };
   return (
-    <form className={styles.form} action={submit}>
+    <form className={styles.form} action={submit} onInput={({ currentTarget }) => checkPeriod(currentTarget)}>
       {initial.map(([name, label, unixMs]) => (
         <Field
           key={name}

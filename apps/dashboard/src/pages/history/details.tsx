@@ -24,11 +24,13 @@ export function Details({ history }: { readonly history: MemberHistory | Service
         </Section>
       }
     >
-      <div className={styles.large}>
-        <Strip of={history} period={history} />
-        <Axis {...history} />
-        <Legend />
-      </div>
+      <Section title="Availability">
+        <div className={styles.large}>
+          <Strip of={history} period={history} />
+          <Axis {...history} />
+          <Legend />
+        </div>
+      </Section>
       {outages.length === 0 ? null : (
         <Section title="Outages" more={shownOf('latest', outages, history.outageCount)}>
           <ChangeList rows={outages.map((one) => ({ change: one.cause, note: formatOutage(one) }))} />

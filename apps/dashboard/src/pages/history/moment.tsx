@@ -23,26 +23,24 @@ export function MomentPage({ at }: { readonly at: string }): ReactNode {
   return (
     <Page
       title="History"
-      headline={value === undefined ? 'History' : membersAtSentence(value)}
+      headline={value && membersAtSentence(value)}
       lead={value && `On ${formatFull(value.atUnixMs)}.`}
-      below={<Controls period={value && { fromUnixMs: value.atUnixMs - HOUR_MS, toUnixMs: value.atUnixMs }} />}
     >
-      <div className={styles.body}>
-        {notUp.length === 0 ? null : (
-          <Section title="Not up">
-            <ChangeList rows={notUp} />
-          </Section>
-        )}
-        {members.length === 0 ? null : (
-          <Section title="Members by service">
-            <dl className={styles.services}>
-              {[...Map.groupBy(members, ({ service }) => service)].map(([service, own]) => (
-                <Service key={service} service={service} members={own} />
-              ))}
-            </dl>
-          </Section>
-        )}
-      </div>
+      <Controls period={value && { fromUnixMs: value.atUnixMs - HOUR_MS, toUnixMs: value.atUnixMs }} />
+      {notUp.length === 0 ? null : (
+        <Section title="Not up">
+          <ChangeList rows={notUp} />
+        </Section>
+      )}
+      {members.length === 0 ? null : (
+        <Section title="Members by service">
+          <dl className={styles.services}>
+            {[...Map.groupBy(members, ({ service }) => service)].map(([service, own]) => (
+              <Service key={service} service={service} members={own} />
+            ))}
+          </dl>
+        </Section>
+      )}
     </Page>
   );
 }

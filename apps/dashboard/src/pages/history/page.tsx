@@ -4,7 +4,7 @@ import { availabilitySentence, servicesSentence, unknownSentence } from '@muster
 import { type ReactNode, useState } from 'react';
 import { useSearchParams } from 'wouter';
 import { useRead } from '../../data/reads.js';
-import { Page } from '../../parts/page.js';
+import { Page, Section } from '../../parts/page.js';
 import { formatDate } from '../../parts/time.js';
 import { iso, periodPath } from './address.js';
 import { Controls } from './controls.js';
@@ -34,9 +34,10 @@ function PeriodPage({ params }: { readonly params: URLSearchParams }): ReactNode
   return (
     <Page
       title={title}
-      {...(value === undefined ? { headline: title } : headingOf(value, isFitted))}
-      below={<Controls period={value} isFitted={isFitted} />}
+      {...(value && headingOf(value, isFitted))}
+      about="A service is up while at least one of its members takes requests."
     >
+      <Controls period={value} isFitted={isFitted} />
       {unknown ? <p className={styles.unknown}>{unknown}</p> : null}
       {value && ('services' in value ? <Services history={value} /> : <Details history={value} />)}
     </Page>
@@ -67,9 +68,8 @@ function headingOf(answer: Answer, isFitted: boolean): { headline: string; lead:
 
 const Services = ({ history }: { readonly history: ServicesHistory }): ReactNode =>
   history.services.length === 0 ? null : (
-    <div className={styles.body}>
+    <Section title="Services" isQuiet>
       <Figures kind="service" rows={history.services} period={history} />
       <Legend />
-      <p className={styles.note}>A service is up while at least one of its members takes requests.</p>
-    </div>
+    </Section>
   );

@@ -7,37 +7,34 @@ import { useMember } from '../../data/hooks.js';
 import { logsLink } from '../../data/links.js';
 import { Button } from '../../parts/button.js';
 import { Page } from '../../parts/page.js';
-import { formatFull, formatMoment } from '../../parts/time.js';
+import { formatFull } from '../../parts/time.js';
 import { Filters } from './filters.js';
 import styles from './page.module.css';
-import { aroundOf, filterOf, TAIL_ROWS_MAX } from './records.js';
+import { Histogram } from './histogram.js';
+import { timeOf, withTime } from './range.js';
+import { filterOf, TAIL_ROWS_MAX } from './records.js';
 import { Row } from './row.js';
-import { areFar, headlineOf, formatFault } from './texts.js';
+import { absenceOf, areFar, formatFault, titleOf } from './texts.js';
 import { type Found, useRecords } from './use-records.js';
 
 export function LogsPage(): ReactNode {
   const [params, setParams] = useSearchParams();
   const filter = filterOf(params);
-  const aroundUnixMs = aroundOf(params);
-  const isLive = params.has('live') && aroundUnixMs === null;
-  const found = useRecords(filter, aroundUnixMs, isLive);
+  const { aroundUnixMs, range, isLive, isTimeInvalid } = timeOf(params);
+  const found = useRecords(filter, aroundUnixMs, range, isLive);
   const { rows, fault, asking, lacking, search } = found;
   const pause = useCallback(() => setParams((before) => withParam(before, 'live', ''), { replace: true }), [setParams]);
   const follow = (): void =>
-    setParams((before) => withParam(withParam(before, 'around', ''), 'live', '1'), { replace: aroundUnixMs === null });
+    setParams((before) => withTime(before, { live: '1' }), { replace: !params.has('around') && !params.has('from') });
   const isDone = asking === 'no' && fault === null;
   const isEmpty = isDone && rows.length === 0 && found.newerUnixMs === null && lacking.length === 0;
   const isFar = isDone && areFar(rows, aroundUnixMs);
-  const headline = headlineOf(
-    new URLSearchParams(filter),
-    aroundUnixMs === null ? '' : formatMoment(aroundUnixMs),
-    isEmpty,
-  );
+  const absence = isEmpty && absenceOf(new URLSearchParams(filter), Object.keys(range).length > 0);
   return (
     <Page
-      title="Logs"
-      headline={fault !== null && rows.length === 0 ? 'The logs cannot be read.' : headline}
-      rest={isFar ? 'None is within five minutes of it.' : ''}
+      title={titleOf(new URLSearchParams(filter))}
+      headline={fault !== null && rows.length === 0 ? 'The logs cannot be read.' : absence}
+      rest={isFar ? 'No record is within five minutes of that time.' : ''}
       actions={
         <>
           {isLive ? null : <Button onClick={() => search.first()}>Refresh</Button>}
@@ -47,8 +44,9 @@ export function LogsPage(): ReactNode {
         </>
       }
     >
-      <Filters aroundUnixMs={aroundUnixMs} rows={rows} />
-      <Notes found={found} isLive={isLive} isTimeInvalid={params.has('around') && aroundUnixMs === null} />
+      <Filters rows={rows} />
+      {rows.length > 0 && <Histogram {...{ filter, range, aroundUnixMs, found, isLive }} />}
+      <Notes found={found} isLive={isLive} isTimeInvalid={isTimeInvalid} />
       {isEmpty || isFar ? <Elsewhere aroundUnixMs={aroundUnixMs} /> : null}
       {isEmpty ? null : <List found={found} aroundUnixMs={aroundUnixMs} onRead={isLive ? pause : undefined} />}
     </Page>
@@ -74,7 +72,7 @@ function Notes({ found, isLive, isTimeInvalid }: NotesProps): ReactNode {
       {asking === 'slow' ? <p>Still searching. A service, a source or a level makes it faster.</p> : null}
       {asking === 'yes' && rows.length === 0 ? <p>Searching…</p> : null}
       {isTimeInvalid ? (
-        <p className={styles.warn}>The address names no valid time, so these are the newest records.</p>
+        <p className={styles.warn}>The address names a time that is not valid, and that is ignored.</p>
       ) : null}
       {lacking.length === 0 ? null : (
         <p className={styles.warn}>
@@ -123,6 +121,7 @@ interface ListProps {
 function List({ found, aroundUnixMs, onRead }: ListProps): ReactNode {
   const { rows, older, newerUnixMs, asking, fault, search } = found;
   const isAsking = asking !== 'no';
+  const sought = useSearchParams()[0].get('q')?.trim() ?? '';
   const mark = useRef<HTMLLIElement>(null);
   const scrolledFor = useRef<unknown>(null);
   useEffect(() => {
@@ -130,7 +129,7 @@ function List({ found, aroundUnixMs, onRead }: ListProps): ReactNode {
     scrolledFor.current = search;
     mark.current?.scrollIntoView({ block: 'nearest' });
   }, [search, isAsking]);
-  const items = rows.map((record) => <Row key={record.id} record={record} onOpen={onRead} />);
+  const items = rows.map((record) => <Row key={record.id} record={record} sought={sought} onOpen={onRead} />);
   if (aroundUnixMs !== null && (rows.length > 0 || newerUnixMs !== null)) {
     const afterCount = rows.filter(({ time }) => Date.parse(time) > aroundUnixMs).length;
     items.splice(
@@ -144,7 +143,7 @@ function List({ found, aroundUnixMs, onRead }: ListProps): ReactNode {
   return (
     <>
       {newerUnixMs === null ? null : (
-        <p className={styles.newer}>
+        <p>
           <Button onClick={() => search.newer()} disabled={isAsking}>
             Newer records
           </Button>

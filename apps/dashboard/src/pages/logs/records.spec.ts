@@ -3,15 +3,17 @@ import { pageAfter } from './page-after.js';
 import {
   aroundOf,
   filterOf,
+  hiddenMatchOf,
   isTraceId,
   lineOf,
   NO_RECORDS,
+  splitAtMatches,
   TAIL_ROWS_MAX,
   visible,
   withPage,
   withTail,
 } from './records.js';
-import { areFar, headlineOf, formatFault } from './texts.js';
+import { absenceOf, areFar, formatFault, titleOf } from './texts.js';
 
 const at = (unixMs: number): StoredLog => ({
   id: `id-${unixMs}`,
@@ -86,13 +88,25 @@ test('only a value that the API takes is a trace id', () => {
 });
 
 test.each([
-  ['', '', false, 'The newest records.'],
-  ['source=a-1', '12:00:00', false, 'Records of a-1 around 12:00:00.'],
-  ['source=a-1', '', true, 'No record of a-1 is stored.'],
-  ['source=a-1&q=x', '', true, 'No record of a-1 matches.'],
-  ['level=error', '', false, 'The newest matching records.'],
-])('the headline for "%s" around "%s", empty: %s', (filter, around, isEmpty, headline) => {
-  expect(headlineOf(new URLSearchParams(filter), around, isEmpty)).toBe(headline);
+  ['', false, 'Logs', 'No record is stored.'],
+  ['', true, 'Logs', 'No record matches.'],
+  ['source=a-1', false, 'Logs of a-1', 'No record of a-1 is stored.'],
+  ['source=a-1&q=x', false, 'Logs of a-1', 'No record of a-1 matches.'],
+])('the title for "%s", and what stands for no records, with a range: %s', (query, hasRange, title, absence) => {
+  const filter = new URLSearchParams(query);
+  expect([titleOf(filter), absenceOf(filter, hasRange)]).toEqual([title, absence]);
+});
+
+test.each([
+  ['Order (7) of order', 'order', ['', 'Order', ' (7) of ', 'order', '']],
+  ['a.b [x] a-b', '.b [', ['a', '.b [', 'x] a-b']],
+  ['a-b', 'a-', ['', 'a-', 'b']],
+  ['text', '', ['text']],
+])('"%s" is split at "%s"', (text, sought, parts) => expect(splitAtMatches(text, sought)).toEqual(parts));
+
+test('a match that the line does not show is named with its attribute', () => {
+  const record = { ...at(0), attributes: { user: 'Ada' } };
+  expect([hiddenMatchOf(record, 'ada'), hiddenMatchOf(record, 'm')]).toEqual(['user: Ada', '']);
 });
 
 test('records are far from a moment if none is within five minutes', () => {
@@ -108,7 +122,7 @@ test.each([
   [403, 'FORBIDDEN', 'lack the right to read logs: why'],
   [503, 'NO_MEMBER', 'none of its members is responding'],
   [503, 'QUERY_TIMEOUT', 'took too long'],
-  [400, 'QUERY_INVALID', 'refused: why'],
+  [400, 'QUERY_INVALID', 'a filter that is not valid'],
   [503, 'DATABASE_DOWN', 'Why.'],
 ])('%s %s is explained', (statusCode, code, words) => {
   expect(formatFault({ kind: 'fault', statusCode, code, message: 'why' })).toContain(words);

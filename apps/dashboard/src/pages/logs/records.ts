@@ -43,11 +43,13 @@ export function filterOf(params: URLSearchParams): string {
 }
 
 /** Null without a valid time. A "+" that was not escaped arrives as a space. */
-export function aroundOf(params: URLSearchParams): number | null {
-  const text = params.get('around')?.replace(/(T.*) /, '$1+') ?? '';
+export function timeIn(params: URLSearchParams, name: string): number | null {
+  const text = params.get(name)?.replace(/(T.*) /, '$1+') ?? '';
   const unixMs = /^\d{4}-/.test(text) ? Date.parse(text) : Number.NaN;
   return unixMs >= 0 ? unixMs : null;
 }
+
+export const aroundOf = (params: URLSearchParams): number | null => timeIn(params, 'around');
 
 export function withPage(known: Records, { items, missing = [] }: Omit<LogPage, 'nextCursor'>): Records {
   const rows = [...new Map([...items, ...known.rows].map((row) => [row.id, row])).values()];
@@ -79,7 +81,25 @@ export const visible = (text: string): string =>
   );
 
 const LINE_LENGTH_MAX = 300;
+/** Characters that are shown on each side of a hidden match. */
+const CONTEXT_LENGTH = 40;
 
 /** The beginning of a message, on one line. */
 export const lineOf = (message: string): string =>
   visible(message.slice(0, LINE_LENGTH_MAX)).replace(/\s+/g, ' ') + (message.length > LINE_LENGTH_MAX ? '…' : '');
+
+/** Splits a text at each match of `sought`, in any case. The parts at odd positions are the matches. */
+export const splitAtMatches = (text: string, sought: string): string[] =>
+  sought === '' ? [text] : text.split(new RegExp(`(${sought.replace(/[$()*+.?[\\\]^{|}/]/g, String.raw`\$&`)})`, 'iu'));
+
+/** Where a record matches if its line does not show that: further down in the message, or in an attribute. */
+export function hiddenMatchOf({ message, attributes }: StoredLog, sought: string): string {
+  if (sought === '' || splitAtMatches(lineOf(message), sought).length > 1) return '';
+  for (const [name, value] of [['message', message], ...Object.entries(attributes)]) {
+    const [before = '', match, ...after] = splitAtMatches(String(value), sought);
+    if (match === undefined) continue;
+    const start = before.length > CONTEXT_LENGTH ? `…${before.slice(-CONTEXT_LENGTH)}` : before;
+    return lineOf(`${name}: ${start}${match}${after.join('').slice(0, CONTEXT_LENGTH)}`);
+  }
+  return '';
+}

@@ -4,9 +4,9 @@ import { memo, type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import { useMember } from '../../data/hooks.js';
 import { logsLink, memberLink } from '../../data/links.js';
-import { formatMoment } from '../../parts/time.js';
+import { formatExactMoment } from '../../parts/time.js';
 import styles from './page.module.css';
-import { isTraceId, lineOf, visible } from './records.js';
+import { hiddenMatchOf, isTraceId, lineOf, splitAtMatches, visible } from './records.js';
 
 const TONES: Readonly<Record<string, string | undefined>> = {
   warn: styles.warn,
@@ -16,28 +16,41 @@ const TONES: Readonly<Record<string, string | undefined>> = {
 
 interface RowProps {
   readonly record: StoredLog;
+  /** The text that was searched for. */
+  readonly sought: string;
   readonly onOpen: (() => void) | undefined;
 }
 
-export const Row = memo(({ record, onOpen }: RowProps): ReactNode => {
+export const Row = memo(({ record, sought, onOpen }: RowProps): ReactNode => {
   const [isOpen, setIsOpen] = useState(false);
   const { time, level, service, source, message } = record;
+  const hiddenMatch = hiddenMatchOf(record, sought);
   return (
     <li>
       <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
         <summary onClick={onOpen}>
-          <time dateTime={time}>{formatMoment(Date.parse(time))}</time>
+          <time dateTime={time}>{formatExactMoment(Date.parse(time))}</time>
           <span className={TONES[level]}>{level}</span>
           <span>{lineOf(source.startsWith(service) ? source : `${service} · ${source}`)}</span>
-          <code>{lineOf(message)}</code>
+          <code>
+            <Marked text={lineOf(message)} sought={sought} />
+          </code>
+          {hiddenMatch !== '' && (
+            <small>
+              <Marked text={hiddenMatch} sought={sought} />
+            </small>
+          )}
         </summary>
-        {isOpen ? <Fields record={record} /> : null}
+        {isOpen ? <Fields record={record} sought={sought} /> : null}
       </details>
     </li>
   );
 });
 
-function Fields({ record }: Pick<RowProps, 'record'>): ReactNode {
+const Marked = ({ text, sought }: { readonly text: string; readonly sought: string }): ReactNode =>
+  splitAtMatches(text, sought).map((part, at) => (at % 2 === 0 ? part : <mark key={at}>{part}</mark>));
+
+function Fields({ record, sought }: Pick<RowProps, 'record' | 'sought'>): ReactNode {
   const { message, time, level, service, source, attributes, producerId, id } = record;
   const isMember = useMember(source) !== undefined;
   const aroundUnixMs = Date.parse(time);
@@ -58,7 +71,7 @@ function Fields({ record }: Pick<RowProps, 'record'>): ReactNode {
                   {value}
                 </Link>
               ) : (
-                visible(String(value))
+                <Marked text={visible(String(value))} sought={sought} />
               )}
             </dd>
           </div>

@@ -3,14 +3,19 @@ import type { StoredLog } from '@muster/contracts';
 import { asSentence, plain } from '@muster/explain';
 import type { Fault } from '../../data/requests.js';
 
-/** `around`: the moment as people read it; empty for the newest records. */
-export function headlineOf(filter: URLSearchParams, around: string, isEmpty: boolean): string {
-  const subject = filter.has('traceId') ? 'this trace' : (filter.get('source') ?? filter.get('service'));
-  const of = subject === null ? '' : ` of ${plain(subject)}`;
-  const isNarrowed = filter.size > (subject === null ? 0 : 1);
-  if (isEmpty) return `No record${of} ${isNarrowed ? 'matches' : 'is stored'}.`;
-  const records = `${isNarrowed ? 'matching ' : ''}records${of}`;
-  return around === '' ? `The newest ${records}.` : asSentence(`${records} around ${around}`);
+const subjectOf = (filter: URLSearchParams): string | null =>
+  filter.has('traceId') ? 'this trace' : (filter.get('source') ?? filter.get('service'));
+
+function suffixOf(filter: URLSearchParams): string {
+  const subject = subjectOf(filter);
+  return subject === null ? '' : ` of ${plain(subject)}`;
+}
+
+export const titleOf = (filter: URLSearchParams): string => `Logs${suffixOf(filter)}`;
+
+export function absenceOf(filter: URLSearchParams, hasRange: boolean): string {
+  const isNarrowed = hasRange || filter.size > (subjectOf(filter) === null ? 0 : 1);
+  return `No record${suffixOf(filter)} ${isNarrowed ? 'matches' : 'is stored'}.`;
 }
 
 const NEAR_MS = 300_000;
@@ -28,5 +33,5 @@ export function formatFault({ statusCode, code, message }: Fault): string {
     return 'Logs are stored by Muster’s service “consumer”, and none of its members is responding. Start one, or try again.';
   if (code === 'QUERY_TIMEOUT' || statusCode === 504)
     return 'The search took too long. Narrow it by a service, a source or a level.';
-  return asSentence(statusCode === 400 ? `The search was refused: ${message}` : message);
+  return statusCode === 400 ? 'This address names a filter that is not valid. Clear the filters.' : asSentence(message);
 }

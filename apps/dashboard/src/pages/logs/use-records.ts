@@ -1,6 +1,7 @@
 /** Loads log records page by page, and adds those of the live tail. */
 import type { StoredLog } from '@muster/contracts';
 import { useEffect, useMemo, useState, useSyncExternalStore } from 'react';
+import { nowUnixMs } from '../../data/clock.js';
 import { ask, type Fault } from '../../data/requests.js';
 import { iso } from '../history/address.js';
 import { type LogPage, NO_RECORDS, type Query, type Records, TAIL_ROWS_MAX, withPage, withTail } from './records.js';
@@ -16,17 +17,20 @@ const DRAW_EVERY_MS = 300;
 export interface Loaded extends Records {
   readonly fault: Fault | null;
   readonly asking: 'no' | 'yes' | 'slow';
+  /** When the newest records were last read, by the gateway's clock. Null before that. */
+  readonly readAtUnixMs: number | null;
 }
 
 /** The records of one search. */
 class Search {
-  state: Loaded = { ...NO_RECORDS, fault: null, asking: 'yes' };
+  state: Loaded = { ...NO_RECORDS, fault: null, asking: 'yes', readAtUnixMs: null };
   private listener: (() => void) | null = null;
   private controller = new AbortController();
 
   constructor(
     private readonly filter: string,
     private readonly aroundUnixMs: number | null,
+    private readonly range: Query,
   ) {}
 
   readonly subscribe = (listener: () => void): (() => void) => {
@@ -41,7 +45,7 @@ class Search {
     this.run(async () => {
       const page = await this.get(aroundUnixMs === null ? {} : { to: iso(aroundUnixMs + 1) });
       if (page === null) return;
-      this.set({ lacking: [], rows: this.state.rows.filter((row) => !stale.has(row)) });
+      this.set({ readAtUnixMs: nowUnixMs(), lacking: [], rows: this.state.rows.filter((row) => !stale.has(row)) });
       this.addOlder(page);
       if (aroundUnixMs !== null) await this.addNewer(aroundUnixMs + 1, AFTER_FIRST);
     });
@@ -76,7 +80,7 @@ class Search {
     const { signal } = this.controller;
     const all = new URLSearchParams([
       ...new URLSearchParams(this.filter),
-      ...Object.entries(query),
+      ...Object.entries({ ...this.range, ...query }),
       ['limit', String(limit)],
     ]);
     const answer = await ask<LogPage>(`/api/logs?${all}`, { signal });
@@ -117,8 +121,11 @@ export interface Found extends Loaded {
   readonly isPaused: boolean;
 }
 
-export function useRecords(filter: string, aroundUnixMs: number | null, isLive: boolean): Found {
-  const search = useMemo(() => new Search(filter, aroundUnixMs), [filter, aroundUnixMs]);
+export function useRecords(filter: string, aroundUnixMs: number | null, { from, to }: Query, isLive: boolean): Found {
+  const search = useMemo(
+    () => new Search(filter, aroundUnixMs, { ...(from && { from }), ...(to && { to }) }),
+    [filter, aroundUnixMs, from, to],
+  );
   const state = useSyncExternalStore(search.subscribe, () => search.state);
   // A consumer serves only a few tails at once, so a hidden tab closes its tail.
   const isVisible = useSyncExternalStore(onVisibility, () => !document.hidden);

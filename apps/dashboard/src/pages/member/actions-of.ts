@@ -4,11 +4,13 @@ import type { MemberStatus, MemberMark, OperatorAction } from '@muster/contracts
 export interface ActionTexts {
   readonly action: OperatorAction;
   readonly button: string;
+  /** The mark that `uncordon` leaves in place, so that each is lifted by itself. */
+  readonly keep?: 'cordoned' | 'draining';
   /** The effect of the action, shown before it is confirmed. */
   readonly means: string;
 }
 
-export const ACTIONS: Readonly<Record<OperatorAction, ActionTexts>> = {
+export const ACTIONS: Readonly<Record<Exclude<OperatorAction, 'uncordon'>, ActionTexts>> = {
   drain: {
     action: 'drain',
     button: 'Drain',
@@ -19,11 +21,7 @@ export const ACTIONS: Readonly<Record<OperatorAction, ActionTexts>> = {
     button: 'Cordon',
     means: 'It gets no new requests, also after a restart, until you undo this.',
   },
-  uncordon: {
-    action: 'uncordon',
-    button: 'Send requests again',
-    means: 'It gets requests as soon as it is healthy.',
-  },
+
   evict: {
     action: 'evict',
     button: 'Evict',
@@ -37,10 +35,17 @@ export const ACTIONS: Readonly<Record<OperatorAction, ActionTexts>> = {
   adopt: {
     action: 'adopt',
     button: 'Adopt',
-    means: 'Its service moves to the environment that it names. Members that name another get no requests or leases.',
+    means: 'Its whole service moves to the environment that it names.',
   },
 };
 
+/** The actions that lift one mark each. They need no confirmation. */
+export const LIFTS: Readonly<Record<'draining' | 'cordoned', ActionTexts>> = {
+  draining: { action: 'uncordon', button: 'End drain', keep: 'cordoned', means: '' },
+  cordoned: { action: 'uncordon', button: 'Lift cordon', keep: 'draining', means: '' },
+};
+
+/** Those that set something. The least harmful comes first. */
 export function actionsFor({
   status,
   marks,
@@ -50,11 +55,10 @@ export function actionsFor({
   readonly marks: readonly MemberMark[];
   readonly excluded?: { readonly cause: string } | undefined;
 }): ActionTexts[] {
-  const { drain, cordon, uncordon, evict, forget, adopt } = ACTIONS;
+  const { drain, cordon, evict, forget, adopt } = ACTIONS;
   // Draining ends with the process, but a cordon also applies after a restart.
-  if (status === 'DOWN' || status === 'LEFT') return marks.includes('cordoned') ? [uncordon, forget] : [cordon, forget];
-  if (marks.includes('cordoned')) return [uncordon, evict];
-  if (marks.includes('draining')) return [uncordon, cordon, evict];
-  if (excluded?.cause === 'environment') return [adopt, evict];
-  return status === 'LEAVING' ? [cordon, evict] : [drain, cordon, evict];
+  const cordons = marks.includes('cordoned') ? [] : [cordon];
+  if (status === 'DOWN' || status === 'LEFT') return [...cordons, forget];
+  if (excluded?.cause === 'environment') return [...cordons, evict, adopt];
+  return [...(status === 'LEAVING' || marks.some((mark) => mark !== 'damped') ? [] : [drain]), ...cordons, evict];
 }

@@ -1,15 +1,17 @@
 /** Acts on one member or on several: asks for a reason in place, and then says how each of them is. */
 import type { OperatorResult } from '@muster/contracts';
-import { formatNames } from '@muster/explain';
+import { formatCount, formatNames } from '@muster/explain';
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import { act, type Outcome, useAction } from '../../data/actions.js';
-import { useLacksQuorum, useLink, useMembers, useTakers } from '../../data/hooks.js';
+import { useBrakes, useLacksQuorum, useLink, useMembers, useTakers } from '../../data/hooks.js';
 import { useSession } from '../../data/session.js';
 import { Button, Field } from '../../parts/button.js';
 import { OutcomeLine } from '../../parts/outcome.js';
+import { Shape } from '../../parts/shape.js';
 import type { ActionTexts } from './actions-of.js';
 import styles from './actions.module.css';
 import { type Attempt, describePresent, type Marked, newestOf, type Step, undoStepsOf } from './attempts.js';
+import { reachOf } from './reach.js';
 
 interface Plan extends Omit<Attempt, 'outcome'> {
   readonly steps: readonly Step[];
@@ -41,11 +43,20 @@ const namesOf = (members: readonly Marked[]): string =>
     members.length,
   );
 
-/** `below` holds the confirmation form and the result. */
-export function useActions(
-  members: readonly Marked[],
-  offered: readonly ActionTexts[],
-): { readonly buttons: ReactNode; readonly below: ReactNode } {
+export interface Actions {
+  /** Null for a reader who may not act. */
+  readonly buttonOf: (texts: ActionTexts) => ReactNode;
+  /** The confirmation form and the result. */
+  readonly below: ReactNode;
+}
+
+/** After this time others may rely on the new state, so the action is no longer offered for undoing. */
+const UNDO_MS = 60_000;
+const REACHES_MAX = 4;
+
+const isDangerous = ({ action }: ActionTexts): boolean => action === 'evict' || action === 'adopt';
+
+export function useActions(members: readonly Marked[]): Actions {
   const [session, lacksQuorum] = [useSession(), useLacksQuorum()];
   const [pending, setPending] = useState<ActionTexts | null>(null);
   const { run, result, isBusy, reset } = useAction(async (plans: readonly Plan[]) => {
@@ -56,14 +67,14 @@ export function useActions(
   });
   // The button that gets the keyboard focus back on cancel.
   const opener = useRef<HTMLButtonElement | null>(null);
-  if (session?.role !== 'operator') return { buttons: undefined, below: null };
-  const give = ({ action }: ActionTexts, reason: string): void =>
-    run(members.map((before) => ({ before, action, steps: [{ action }], reason })));
+  if (session?.role !== 'operator') return { buttonOf: () => null, below: null };
+  const give = ({ action, keep }: ActionTexts, reason: string): void =>
+    run(members.map((before) => ({ before, action, steps: [{ action, keep }], reason })));
 
-  const buttons = offered.map((texts) => (
+  const buttonOf = (texts: ActionTexts): ReactNode => (
     <Button
-      key={texts.action}
-      kind={texts.action === 'evict' ? 'danger' : 'usual'}
+      key={texts.button}
+      kind={isDangerous(texts) ? 'danger' : 'usual'}
       disabled={lacksQuorum || isBusy}
       aria-expanded={texts.action === 'uncordon' ? undefined : pending === texts}
       onClick={({ currentTarget }) => {
@@ -75,7 +86,7 @@ export function useActions(
     >
       {texts.button}
     </Button>
-  ));
+  );
   const below = (
     <div className={styles.below}>
       {pending === null || members.length === 0 ? null : (
@@ -94,7 +105,7 @@ export function useActions(
       <Result of={result} onUndo={run} />
     </div>
   );
-  return { buttons, below };
+  return { buttonOf, below };
 }
 
 interface ResultProps {
@@ -108,7 +119,13 @@ function Result({ of, onUndo }: ResultProps): ReactNode {
   const takers = useTakers();
   const isLive = useLink().state === 'open';
   const line = useRef<HTMLParagraphElement>(null);
-  useEffect(() => of && line.current?.focus(), [of]);
+  const [expired, setExpired] = useState<typeof of>();
+  useEffect(() => {
+    if (of === undefined) return undefined;
+    line.current?.focus();
+    const timer = setTimeout(() => setExpired(of), UNDO_MS);
+    return () => clearTimeout(timer);
+  }, [of]);
   const known = (of ?? [])
     .filter(({ outcome }) => outcome.kind === 'done' || (outcome.kind === 'unknown' && isLive))
     .map((made) => [made, newestOf(made, live.get(made.before.nodeId))] as const);
@@ -132,11 +149,11 @@ function Result({ of, onUndo }: ResultProps): ReactNode {
           known.map(([{ before }, now]) => [before.nodeId, now]),
           takers,
         )}
-        {undo.length > 0 && (
+        {undo.length > 0 && expired !== of && (
           <>
             {' '}
-            <Button kind="plain" onClick={() => onUndo(undo)}>
-              Undo {of?.[0]?.action}
+            <Button onClick={() => onUndo(undo)}>
+              {of?.[0]?.action === 'uncordon' ? 'Undo' : `Undo ${of?.[0]?.action}`}
             </Button>
           </>
         )}
@@ -153,12 +170,13 @@ interface FormProps {
   readonly onGive: (reason: string) => void;
 }
 
-/** The confirmation form. Eviction cannot be undone, so it requires typing the node id. */
+/** The confirmation form. It says what will happen to the traffic. A dangerous action requires typing the node id. */
 function Form({ texts, members, isBusy, onCancel, onGive }: FormProps): ReactNode {
   const names = namesOf(members);
   const [reason, setReason] = useState('');
   const [typed, setTyped] = useState('');
-  const isFinal = texts.action === 'evict';
+  const isFinal = isDangerous(texts);
+  const reaches = reachOf(texts.action, new Set(members.map(({ nodeId }) => nodeId)), useMembers(), useBrakes());
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (!isFinal || typed.trim() === names) onGive(reason.trim());
@@ -181,6 +199,14 @@ function Form({ texts, members, isBusy, onCancel, onGive }: FormProps): ReactNod
         </b>{' '}
         {members.length === 1 ? texts.means : texts.means.replace(/^It /, 'Each ')}
       </p>
+      <ul className={styles.reach} aria-label="Effect on the traffic">
+        {reaches.slice(0, REACHES_MAX).map(({ text, isDrastic }) => (
+          <li key={text} className={isDrastic ? styles.drastic : undefined}>
+            {isDrastic && <Shape state="suspected" label="warning" />} {text}
+          </li>
+        ))}
+        {reaches.length > REACHES_MAX && <li>And {formatCount(reaches.length - REACHES_MAX, 'more service')}.</li>}
+      </ul>
       <div className={styles.fields}>
         <Field
           label="Reason (shown to others)"
@@ -201,7 +227,7 @@ function Form({ texts, members, isBusy, onCancel, onGive }: FormProps): ReactNod
         ) : null}
         <Button
           type="submit"
-          kind={isFinal ? 'danger' : 'main'}
+          kind={isFinal || reaches.some(({ isDrastic }) => isDrastic) ? 'danger' : 'main'}
           disabled={isBusy || (isFinal && typed.trim() !== names)}
         >
           {texts.button}

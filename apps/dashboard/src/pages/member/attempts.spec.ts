@@ -19,6 +19,7 @@ test.each<[Attempt['action'], MemberMark[], MemberMark[], string]>([
   ['drain', ['draining'], ['draining'], ''],
   ['uncordon', ['cordoned', 'draining'], [], 'cordon, drain'],
   ['uncordon', ['draining'], ['cordoned'], ''],
+  ['uncordon', ['cordoned', 'draining'], ['cordoned'], 'drain'],
   ['evict', [], [], ''],
 ])('%s of a member with %j that now has %j is undone by "%s"', (action, before, now, steps) => {
   const found = undoStepsOf({ before: member(before), action, outcome: done(true) }, member(now));

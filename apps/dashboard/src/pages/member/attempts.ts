@@ -4,6 +4,7 @@ import { formatNames, stateWord } from '@muster/explain';
 import { isInRotation } from '@muster/membership';
 import type { Outcome } from '../../data/actions.js';
 import type { Member } from '../../live/brief-message.js';
+import { MARK_WORDS } from './state-labels.js';
 
 export type Marked = Pick<Member, 'nodeId' | 'status' | 'marks' | 'index' | 'failing' | 'excluded'>;
 type Mark = Exclude<MemberMark, 'damped'>;
@@ -11,7 +12,7 @@ type Mark = Exclude<MemberMark, 'damped'>;
 export interface Step {
   readonly action: OperatorAction;
   /** The mark that `uncordon` leaves in place. */
-  readonly keep?: Mark;
+  readonly keep?: Mark | undefined;
 }
 
 export interface Attempt {
@@ -39,7 +40,8 @@ export function undoStepsOf({ before, action, outcome }: Attempt, now: Marked | 
   const [had, has] = [marksOf(before), marksOf(now)];
   if (action === 'uncordon') {
     const isRunning = now.status !== 'DOWN' && now.status !== 'LEFT' && now.status !== 'LEAVING';
-    const wanted = has.length > 0 ? [] : had.filter((mark) => mark === 'cordoned' || isRunning);
+    const lifted = has.every((mark) => had.includes(mark)) ? had.filter((mark) => !has.includes(mark)) : [];
+    const wanted = lifted.filter((mark) => mark === 'cordoned' || isRunning);
     return wanted.map((mark) => ({ action: mark === 'cordoned' ? 'cordon' : 'drain' }));
   }
   const added = action === 'cordon' ? 'cordoned' : action === 'drain' ? 'draining' : null;
@@ -54,7 +56,7 @@ function presentOf(member: Marked | undefined, takers: ReadonlySet<string>): rea
   if (isInRotation(member)) return ['takes requests', 'take requests'];
   if (member.status === 'LEFT' && marksOf(member).length === 0) return ['has left', 'have left'];
   const word = member.status === 'LEFT' ? 'out of rotation' : stateWord(member);
-  const marks = marksOf(member).map((mark) => (mark === 'draining' ? 'drained' : mark));
+  const marks = marksOf(member).map((mark) => MARK_WORDS[mark]);
   const words = formatNames(word === 'out of rotation' && marks.length > 0 ? marks : [word, ...marks]);
   return takers.has(member.nodeId)
     ? [

@@ -13,6 +13,7 @@ import {
 } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { nowUnixMs } from '../../data/clock.js';
+import { Disclosure } from '../../parts/page.js';
 import { atGateway } from '../../paths.js';
 import styles from './details.module.css';
 
@@ -34,21 +35,22 @@ export function Details({ why, path }: { readonly why: Why; readonly path: strin
     ['Failures', formatDamping(damping)],
   ];
   return (
-    <details className={styles.details}>
-      <summary>Details</summary>
-      <dl>
-        {facts
-          .filter(([, value]) => value !== '')
-          .map(([name, value]) => (
-            <div key={name}>
-              <dt>{name}</dt>
-              <dd>{value}</dd>
-            </div>
-          ))}
-      </dl>
-      <a href={atGateway(`${path}/why`)} target="_blank" rel="noreferrer">
-        As JSON
-      </a>
-    </details>
+    <Disclosure title="Details">
+      <div className={styles.details}>
+        <dl>
+          {facts
+            .filter(([, value]) => value !== '')
+            .map(([name, value]) => (
+              <div key={name}>
+                <dt>{name}</dt>
+                <dd>{value}</dd>
+              </div>
+            ))}
+        </dl>
+        <a href={atGateway(`${path}/why`)} target="_blank" rel="noreferrer">
+          As JSON
+        </a>
+      </div>
+    </Disclosure>
   );
 }

@@ -3,14 +3,18 @@ import type { Why } from '@muster/contracts';
 import { doubtSentence, howWeKnow, formatNames } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { nowUnixMs } from '../../data/clock.js';
-import { Section } from '../../parts/page.js';
+import { Disclosure } from '../../parts/page.js';
 import { Moment, formatClock, isToday } from '../../parts/time.js';
 import styles from './known.module.css';
+
+/** A member that is well needs no explanation, so its explanations stay closed. */
+export const isCalm = ({ status, marks, doubt }: Why): boolean =>
+  status === 'HEALTHY' && marks.length === 0 && doubt === '';
 
 export function Known({ why }: { readonly why: Why }): ReactNode {
   const steps = howWeKnow(why, nowUnixMs());
   return (
-    <Section title="How we know">
+    <Disclosure title="How we know" isOpen={!isCalm(why)}>
       {why.doubt === '' ? null : <p className={styles.doubt}>{doubtSentence(why)}</p>}
       <ol className={styles.steps}>
         {steps.map(({ atUnixMs, text, by, kind }, at) => (
@@ -32,6 +36,6 @@ export function Known({ why }: { readonly why: Why }): ReactNode {
           </li>
         ))}
       </ol>
-    </Section>
+    </Disclosure>
   );
 }

@@ -51,9 +51,9 @@ test('each state has the orders that can be carried out, and a mark can be taken
     'LEAVING cordon evict',
     'LEFT cordon forget',
   ]);
-  expect(words('HEALTHY', 'cordoned')).toBe('uncordon evict');
-  expect(words('HEALTHY', 'draining')).toBe('uncordon cordon evict');
-  expect(words('DOWN', 'cordoned')).toBe('uncordon forget');
+  expect(words('HEALTHY', 'cordoned')).toBe('evict');
+  expect(words('HEALTHY', 'draining')).toBe('cordon evict');
+  expect(words('DOWN', 'cordoned')).toBe('forget');
   expect(words('HEALTHY', 'damped')).toBe('drain cordon evict');
 });
 
@@ -82,7 +82,7 @@ test('the score is told in points with what was measured, without terms that hav
     'CPU 97% busy 1/15',
     'Memory 50% used 15/15',
     'Event loop 310 ms late 6/15',
-    'Errors none 15/15',
+    'Errors none seen 15/15',
     'Checks 1 of 1 fail 0/15',
   ]);
   expect(termRows({ healthTerms: [{ name: 'errors', value: 0, weight: 0.15 }], vitals })[0]?.reading).toBe('');

@@ -22,21 +22,28 @@ export const sortAfter = (sort: Sort, column: Column): string => {
   return column === 'state' && !isReversed ? '' : `${isReversed ? '-' : ''}${column}`;
 };
 
+/** Since when a mark has held each of these members out of rotation. */
+export type MarkedSince = Readonly<Record<string, number | undefined>>;
+
 const text = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-const COMPARE: Readonly<Record<Column, (a: Member, b: Member) => number>> = {
+const COMPARE: Readonly<Record<Column, (a: Member, b: Member, marked: MarkedSince) => number>> = {
   state: (a, b) => STATES.indexOf(stateOf(a)) - STATES.indexOf(stateOf(b)),
   name: () => 0,
   service: (a, b) => text(a.service, b.service),
   zone: (a, b) => text(a.zone, b.zone),
   score: (a, b) => a.healthScore - b.healthScore,
-  since: (a, b) => b.changedAtUnixMs - a.changedAtUnixMs,
+  since: (a, b, marked) => (marked[b.nodeId] ?? b.changedAtUnixMs) - (marked[a.nodeId] ?? a.changedAtUnixMs),
 };
 
 /** `members` must be sorted by name. Ties keep that order. */
-export function sorted(members: readonly Member[], { by, isReversed }: Sort): readonly Member[] {
+export function sorted(
+  members: readonly Member[],
+  { by, isReversed }: Sort,
+  marked: MarkedSince = {},
+): readonly Member[] {
   if (by === 'name') return isReversed ? members.toReversed() : members;
   const compare = COMPARE[by];
-  return members.toSorted((a, b) => (isReversed ? -compare(a, b) : compare(a, b)));
+  return members.toSorted((a, b) => (isReversed ? -compare(a, b, marked) : compare(a, b, marked)));
 }
 
 /** Keeps the previous order and appends new rows, so that nothing moves while the user reads. */

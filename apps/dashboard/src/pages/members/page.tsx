@@ -8,12 +8,13 @@ import { useSession } from '../../data/session.js';
 import { Button } from '../../parts/button.js';
 import { ServiceAndZone } from '../../parts/choice.js';
 import { Counts } from '../../parts/counts.js';
-import { Page } from '../../parts/page.js';
+import { Page, Section } from '../../parts/page.js';
 import { FirstSteps } from '../overview/first-steps.js';
 import { readSort, sorted } from './order.js';
 import { Picked } from './picked.js';
 import styles from './page.module.css';
 import { MemberTable } from './table.js';
+import { useMarkedSince } from './use-since.js';
 import { useSteady } from './use-steady.js';
 
 export function MembersPage(): ReactNode {
@@ -25,7 +26,7 @@ export function MembersPage(): ReactNode {
   const isFiltered = isFiltering(filter);
   const found = useMemo(() => members.filter((one) => matches(filter, one)), [members, filter]);
   const total = formatCount(members.length, 'member');
-  if (!isKnown) return <Page title="Members" headline="Members" />;
+  if (!isKnown) return <Page title="Members" />;
   if (members.length === 0)
     return (
       <Page title="Members" headline="No service has joined yet.">
@@ -42,9 +43,7 @@ export function MembersPage(): ReactNode {
         <Counts filter={filter} />
         <div className={styles.choices}>
           {isFiltered ? (
-            <Button kind="plain" onClick={() => setParams((before) => withoutFilter(before), { replace: true })}>
-              Show all
-            </Button>
+            <Button onClick={() => setParams((before) => withoutFilter(before), { replace: true })}>Show all</Button>
           ) : null}
           <ServiceAndZone />
         </div>
@@ -68,13 +67,15 @@ function Rows({ params }: { readonly params: URLSearchParams }): ReactNode {
   const members = useScoredMembers();
   const session = useSession();
   const sort = useMemo(() => readSort(params.get('sort')), [params]);
+  const marked = useMarkedSince(useMembers());
   const wanted = useMemo(() => {
     const filter = readFilter(params);
     return sorted(
       members.filter((one) => matches(filter, one)),
       sort,
+      marked,
     ).map(({ nodeId }) => nodeId);
-  }, [members, params, sort]);
+  }, [members, params, sort, marked]);
   const [isHeld, setIsHeld] = useState(false);
   const steady = useSteady(wanted, params.toString(), isHeld);
   const [picked, setPicked] = useState<ReadonlySet<string>>(new Set());
@@ -94,13 +95,16 @@ function Rows({ params }: { readonly params: URLSearchParams }): ReactNode {
           <Button onClick={steady.catchUp}>Sort again</Button>
         </p>
       ) : null}
-      <MemberTable
-        nodeIds={steady.nodeIds}
-        sort={sort}
-        picked={session?.role === 'operator' ? picked : null}
-        onPick={pick}
-        onHold={setIsHeld}
-      />
+      <Section title="Members" isQuiet>
+        <MemberTable
+          nodeIds={steady.nodeIds}
+          sort={sort}
+          marked={marked}
+          picked={session?.role === 'operator' ? picked : null}
+          onPick={pick}
+          onHold={setIsHeld}
+        />
+      </Section>
       {picked.size > 0 && <Picked nodeIds={picked} onClear={() => setPicked(new Set())} />}
     </>
   );

@@ -3,7 +3,7 @@ import { formatCount } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { useMembers } from '../../data/hooks.js';
 import { Button } from '../../parts/button.js';
-import { ACTIONS } from '../member/actions-of.js';
+import { ACTIONS, LIFTS } from '../member/actions-of.js';
 import { useActions } from '../member/actions.js';
 import styles from './picked.module.css';
 
@@ -13,22 +13,20 @@ interface PickedProps {
 }
 
 /** Only reversible actions are offered in bulk. The others are on each member's page. */
-const FOR_MANY = [ACTIONS.drain, ACTIONS.cordon, ACTIONS.uncordon];
+const FOR_MANY = [ACTIONS.drain, ACTIONS.cordon, LIFTS.draining, LIFTS.cordoned];
 
 export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {
   const members = useMembers().filter(({ nodeId }) => nodeIds.has(nodeId));
-  const { buttons, below } = useActions(members, FOR_MANY);
+  const { buttonOf, below } = useActions(members);
   if (members.length === 0) return null;
   return (
     <section className={styles.picked} aria-label="Picked members">
       {/* A filter may hide some of them. */}
       <p className={styles.names}>
         <b>{formatCount(members.length, 'member')} picked:</b> {members.map(({ nodeId }) => nodeId).join(', ')}{' '}
-        <Button kind="plain" onClick={onClear}>
-          Clear
-        </Button>
+        <Button onClick={onClear}>Clear</Button>
       </p>
-      {buttons}
+      {FOR_MANY.map(buttonOf)}
       {below}
     </section>
   );

@@ -1,26 +1,31 @@
 /** The member table. It renders only the rows in view, since there may be thousands. */
-import { briefly, stateOf, stateWord } from '@muster/explain';
+import { capital, happened, plain, stateOf, stateWord } from '@muster/explain';
 import { memo, type ReactNode, type RefObject, useEffect, useRef } from 'react';
 import { Link, useSearchParams } from 'wouter';
 import { withParam } from '../../data/filter.js';
-import { useMember, useNow } from '../../data/hooks.js';
+import { useMember } from '../../data/hooks.js';
 import { serviceLink } from '../../data/links.js';
-import { Shape } from '../../parts/shape.js';
+import type { Member } from '../../live/brief-message.js';
+import { Badge } from '../../parts/badge.js';
+import { Head } from '../../parts/table.js';
 import { Ago } from '../../parts/time.js';
 import { NARROW, useMedia } from '../../parts/use-media.js';
 import { useWindow } from '../../parts/use-window.js';
-import { type Column, type Sort, sortAfter } from './order.js';
+import { sinceOf } from '../member/since.js';
+import { MARK_WORDS } from '../member/state-labels.js';
+import { type Column, type MarkedSince, type Sort, sortAfter } from './order.js';
 import styles from './table.module.css';
 
 /** As in the style sheet. Pixels. */
 const ROW_PX = 41;
-const NARROW_ROW_PX = 61;
+const NARROW_ROW_PX = 77;
 
 const HEADS: readonly (readonly [Column, string])[] = [
   ['name', 'Member'],
+  ['state', 'State'],
   ['service', 'Service'],
   ['zone', 'Zone'],
-  ['state', 'State'],
+
   ['score', 'Score'],
   ['since', 'Since'],
 ];
@@ -28,6 +33,7 @@ const HEADS: readonly (readonly [Column, string])[] = [
 export interface MemberTableProps {
   readonly nodeIds: readonly string[];
   readonly sort: Sort;
+  readonly marked: MarkedSince;
   /** Null: nothing can be picked. */
   readonly picked: ReadonlySet<string> | null;
   readonly onPick: (nodeIds: readonly string[], isPicked: boolean) => void;
@@ -35,7 +41,7 @@ export interface MemberTableProps {
   readonly onHold: (isHeld: boolean) => void;
 }
 
-export function MemberTable({ nodeIds, sort, picked, onPick, onHold }: MemberTableProps): ReactNode {
+export function MemberTable({ nodeIds, sort, marked, picked, onPick, onHold }: MemberTableProps): ReactNode {
   const body = useRef<HTMLTableSectionElement>(null);
   const isNarrow = useMedia(NARROW);
   const rowPx = isNarrow ? NARROW_ROW_PX : ROW_PX;
@@ -43,6 +49,9 @@ export function MemberTable({ nodeIds, sort, picked, onPick, onHold }: MemberTab
   // On a phone a row grows with its reason. The height of the rows above the view is then unknown, so they stay.
   const first = isNarrow ? 0 : firstInView;
   useReading(body, onHold);
+  const [, setParams] = useSearchParams();
+  const sortBy = (column: Column): void =>
+    setParams((before) => withParam(before, 'sort', sortAfter(sort, column)), { replace: true });
   const isAllPicked = picked !== null && nodeIds.length > 0 && nodeIds.every((nodeId) => picked.has(nodeId));
   return (
     <table className={styles.table} aria-rowcount={nodeIds.length + 1}>
@@ -50,23 +59,38 @@ export function MemberTable({ nodeIds, sort, picked, onPick, onHold }: MemberTab
         <tr aria-rowindex={1}>
           {picked === null ? null : (
             <th className={styles.pick} scope="col">
-              <input
-                type="checkbox"
-                aria-label="Pick all in this list"
-                checked={isAllPicked}
-                onChange={({ target }) => onPick(nodeIds, target.checked)}
-              />
+              <label>
+                <input
+                  type="checkbox"
+                  aria-label="Pick all in this list"
+                  checked={isAllPicked}
+                  onChange={({ target }) => onPick(nodeIds, target.checked)}
+                />
+              </label>
             </th>
           )}
           {HEADS.map(([column, name]) => (
-            <Head key={column} column={column} name={name} sort={sort} />
+            <Head
+              key={column}
+              name={name}
+              className={styles[column]}
+              direction={sort.by !== column ? undefined : sort.isReversed ? 'descending' : 'ascending'}
+              onSort={() => sortBy(column)}
+            />
           ))}
         </tr>
       </thead>
       <tbody ref={body}>
         <Space rows={first} rowPx={rowPx} />
         {nodeIds.slice(first, end).map((nodeId, at) => (
-          <Row key={nodeId} nodeId={nodeId} at={first + at} isPicked={picked?.has(nodeId) ?? null} onPick={onPick} />
+          <Row
+            key={nodeId}
+            nodeId={nodeId}
+            at={first + at}
+            markedAtUnixMs={marked[nodeId]}
+            isPicked={picked?.has(nodeId) ?? null}
+            onPick={onPick}
+          />
         ))}
         <Space rows={nodeIds.length - end} rowPx={rowPx} />
       </tbody>
@@ -99,41 +123,15 @@ function useReading(body: RefObject<HTMLElement | null>, onHold: (isHeld: boolea
   }, [body, onHold]);
 }
 
-function Head({
-  column,
-  name,
-  sort,
-}: {
-  readonly column: Column;
-  readonly name: string;
-  readonly sort: Sort;
-}): ReactNode {
-  const [, setParams] = useSearchParams();
-  const isSorted = sort.by === column;
-  const change = (): void =>
-    setParams((before) => withParam(before, 'sort', sortAfter(sort, column)), { replace: true });
-  return (
-    <th
-      className={styles[column]}
-      scope="col"
-      aria-sort={isSorted ? (sort.isReversed ? 'descending' : 'ascending') : undefined}
-    >
-      <button type="button" onClick={change}>
-        {name}
-        <span aria-hidden="true">{isSorted ? (sort.isReversed ? ' ↓' : ' ↑') : ''}</span>
-      </button>
-    </th>
-  );
-}
-
 interface RowProps {
+  readonly markedAtUnixMs: number | undefined;
   readonly nodeId: string;
   readonly at: number;
   readonly isPicked: boolean | null;
   readonly onPick: MemberTableProps['onPick'];
 }
 
-const Row = memo(function Row({ nodeId, at, isPicked, onPick }: RowProps): ReactNode {
+const Row = memo(function Row({ nodeId, at, markedAtUnixMs, isPicked, onPick }: RowProps): ReactNode {
   const member = useMember(nodeId);
   if (member === undefined)
     return (
@@ -141,48 +139,54 @@ const Row = memo(function Row({ nodeId, at, isPicked, onPick }: RowProps): React
         <td colSpan={HEADS.length + (isPicked === null ? 0 : 1)}>{nodeId} was forgotten.</td>
       </tr>
     );
-  const state = stateOf(member);
+  const sinceUnixMs = markedAtUnixMs ?? sinceOf(member, undefined);
   return (
     <tr aria-rowindex={at + 2}>
       {isPicked === null ? null : (
         <td className={styles.pick}>
-          <input
-            type="checkbox"
-            aria-label={`Pick ${nodeId}`}
-            checked={isPicked}
-            onChange={({ target }) => onPick([nodeId], target.checked)}
-          />
+          <label>
+            <input
+              type="checkbox"
+              aria-label={`Pick ${nodeId}`}
+              checked={isPicked}
+              onChange={({ target }) => onPick([nodeId], target.checked)}
+            />
+          </label>
         </td>
       )}
       <th className={styles.name} scope="row">
-        <Shape state={state} />
         <Link href={`/members/${encodeURIComponent(nodeId)}`}>{nodeId}</Link>
       </th>
+      <td className={styles.state}>
+        <State member={member} />
+      </td>
       <td className={styles.service}>
         <Link href={serviceLink(member.service)}>{member.service}</Link>
       </td>
       <td className={styles.zone}>{member.zone}</td>
-      <td className={styles.state}>
-        {state === 'healthy' ? <span className={styles.quiet}>healthy</span> : <Why nodeId={nodeId} />}
-      </td>
+
       <td className={styles.score}>
         {member.status === 'DOWN' || member.status === 'LEFT' ? '–' : member.healthScore}
       </td>
-      <td className={styles.since}>
-        <Ago unixMs={member.changedAtUnixMs} />
-      </td>
+      <td className={styles.since}>{sinceUnixMs === undefined ? '–' : <Ago unixMs={sinceUnixMs} />}</td>
     </tr>
   );
 });
 
-function Why({ nodeId }: { readonly nodeId: string }): ReactNode {
-  const member = useMember(nodeId);
-  const nowUnixMs = useNow();
-  if (member === undefined) return null;
-  const sentence = briefly(member, nowUnixMs);
+/** A badge for the state and for each mark, then the reason in a few words. The member's page has the whole of it. */
+function State({ member }: { readonly member: Member }): ReactNode {
+  const { marks, status, excluded } = member;
+  const unmarked = { ...member, marks: [] };
+  const state = stateOf(unmarked);
+  const isCalm = state === 'healthy' || state === 'unknown';
+  const reason = excluded?.detail ?? (isCalm ? '' : happened({ ...member, from: null, to: status }));
   return (
-    <span title={sentence}>
-      <b className={styles.word}>{stateWord(member)}</b> {sentence}
-    </span>
+    <div>
+      {(state !== 'healthy' || marks.length === 0) && <Badge of={[state, stateWord(unmarked)]} />}
+      {marks.map((mark) => (
+        <Badge key={mark} of={['out of rotation', MARK_WORDS[mark]]} />
+      ))}
+      {reason !== '' && <small>{capital(plain(reason))}</small>}
+    </div>
   );
 }

@@ -31,7 +31,7 @@ export const Coordinators = memo(function Coordinators({ of: value }: Coordinato
           );
         })}
       </ul>
-      <p className={styles.note}>{reserveOf(value)}</p>
+      {value.coordinators.length > 1 && <p className={styles.note}>{reserveOf(value)}</p>}
       {isExposed ? (
         <p className={styles.note}>Access is open: anyone who can reach one of them can change members.</p>
       ) : null}

@@ -101,8 +101,10 @@ const TOGETHER_MS = 10_000;
 
 function isAlike(group: readonly [Change, ...Change[]], change: Change): boolean {
   const [first] = group;
-  if (first.index === change.index) return true;
   const [state, last] = [stateOf(first.member), group.at(-1) ?? first];
+  // One entry may change members in opposite ways, as when a new one takes the port of another.
+  if (state !== stateOf(change.member)) return false;
+  if (first.index === change.index) return true;
   // Simultaneous failures are grouped only if they share a service or a zone.
   const isOne =
     state === 'healthy' ||
@@ -111,7 +113,6 @@ function isAlike(group: readonly [Change, ...Change[]], change: Change): boolean
     first.member.zone === change.member.zone;
   return (
     isOne &&
-    state === stateOf(change.member) &&
     Math.abs(last.atUnixMs - change.atUnixMs) < TOGETHER_MS &&
     (hasSameFacts(first, change) || textOf(first) === textOf(change))
   );
@@ -138,7 +139,13 @@ function rowOf(changes: readonly [Change, ...Change[]], isCut: boolean): EventRo
   const [first] = changes;
   const { index, atUnixMs, member } = first;
   const nodeIds = [...new Set(changes.map((one) => one.member.nodeId))];
-  const common = { key: String(index), index, atUnixMs, state: stateOf(member), nodeIds };
+  const common = {
+    key: `${index} ${member.nodeId} ${member.status}`,
+    index,
+    atUnixMs,
+    state: stateOf(member),
+    nodeIds,
+  };
   if (nodeIds.length === 1) return { ...common, name: member.nodeId, nodeId: member.nodeId, text: textOf(first) };
   const text = happenedTogether(factsOf(first));
   const isShared = (part: 'service' | 'zone'): boolean => changes.every((one) => one.member[part] === member[part]);

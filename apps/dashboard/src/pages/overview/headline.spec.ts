@@ -1,7 +1,7 @@
 import type { Brake, Problem } from '@muster/contracts';
 import { reasonFields } from '@muster/explain';
 import { someMembers } from '../../../testing/some-members.js';
-import { headlineOf, type Situation } from './headline.js';
+import { headlineOf, type Situation, statusOf } from './headline.js';
 
 const NOW = 1_766_000_000_000;
 const calm: Situation = {
@@ -44,24 +44,20 @@ test.each<[string, Partial<Situation>, string]>([
         kafka,
       ],
     },
-    'Kafka fails.|1 other problem is open.',
+    '|',
   ],
-  ['well members with a failing dependency', { problems: [kafka] }, 'Kafka fails.|'],
+  ['well members with a failing dependency', { problems: [kafka] }, '|'],
   [
     'members that are down by a cause',
     { members: someMembers(2, { status: 'DOWN' }), problems: [{ ...kafka, severity: 'critical' }, db] },
-    'db fails. a is affected.|No member is available for a. 2 members are down. 0 of 2 members take requests. 1 other problem is open.',
+    'No member is available for a. 2 members are down.|',
   ],
   [
     'an outage that is newer than a warning',
     { members: someMembers(2, { status: 'DOWN' }), problems: [kafka] },
     'No member is available for a.|2 members are down. 0 of 2 members take requests.',
   ],
-  [
-    'a cause that is over',
-    { problems: [{ ...db, kind: 'back', title: 'db is back' }] },
-    'db is back. a is recovering.|',
-  ],
+  ['a cause that is over', { problems: [{ ...db, kind: 'back', title: 'db is back' }] }, '|'],
   [
     'nobody there',
     { members: [] },
@@ -151,3 +147,18 @@ test.each<[string, Partial<Situation>, string]>([
   const { headline, rest, lead } = headlineOf({ ...calm, ...change });
   expect(`${[headline, rest].join(' ').trim()}|${lead}`).toBe(words);
 });
+
+test.each<[Partial<Situation>, string | undefined]>([
+  [{}, 'healthy: healthy'],
+  [{ problems: undefined }, undefined],
+  [{ problems: [kafka] }, 'degraded: 1 problem'],
+  [{ problems: [kafka, db] }, 'down: 2 problems'],
+  [{ members: someMembers(2, { status: 'DOWN' }), problems: [kafka] }, 'down: 1 problem'],
+  [{ members: someMembers(2, { status: 'DOWN' }) }, 'down: outage'],
+  [{ members: someMembers(2, { status: 'DEGRADED' }) }, 'degraded: degraded'],
+  [{ members: someMembers(2, { isUnknown: true }) }, 'unknown: unknown'],
+  [{ hasQuorum: false }, 'down: no quorum'],
+  [{ link: { state: 'lost', sinceUnixMs: NOW, why: null } }, 'unknown: offline'],
+])('the badge claims only what is known: %#', (change, words) =>
+  expect(statusOf({ ...calm, ...change })?.join(': ')).toBe(words),
+);

@@ -1,7 +1,6 @@
 /** The first line of the page: whether requests are answered, and if not all is well, what is the matter. Pure. */
-import type { Brake, Mute, Problem, ServiceStatus } from '@muster/contracts';
+import type { Brake, Problem, ServiceStatus } from '@muster/contracts';
 import {
-  affectedName,
   asSentence,
   brakeTitle,
   formatCount,
@@ -11,10 +10,10 @@ import {
   stateOf,
 } from '@muster/explain';
 import { findOwnService, isInRotation, servingOf, takersOf } from '@muster/membership';
-import { isHandled } from '../../data/problems.js';
+
 import type { Member } from '../../live/brief-message.js';
 import type { Link } from '../../live/link.js';
-import { noteOf } from '../../parts/silences/texts.js';
+import type { Status } from '../../parts/badge.js';
 import { shownServicesOf } from '../service/status.js';
 
 export interface Situation {
@@ -22,7 +21,7 @@ export interface Situation {
   readonly brakes: readonly Brake[];
   /** Open problems. Members may all be well while their dependency or one of their routes fails. Undefined: not read. */
   readonly problems: readonly Problem[] | undefined;
-  readonly mutes?: readonly Mute[] | undefined;
+
   readonly hasQuorum: boolean;
   readonly source?: 'gossip' | undefined;
   /** Members that take part in gossip. */
@@ -62,7 +61,7 @@ export function headlineOf(situation: Situation): Headline {
     };
   if (!hasQuorum && situation.source === 'gossip') return byGossip(present, situation);
   // Members alone would blame the victims of a fault, or call a cluster well whose routes fail.
-  if (hasQuorum && problems === undefined) return { headline: 'Overview', rest: '', lead: '' };
+  if (hasQuorum && problems === undefined) return { headline: '', rest: '', lead: '' };
   return ofCluster(present, situation);
 }
 
@@ -73,8 +72,7 @@ function ofCluster(present: readonly Member[], situation: Situation): Headline {
   const failed = hasQuorum ? failedServices(present) : [];
   const silent = unanswered(present, brakes).filter((name) => !failed.some((service) => service.name === name));
   const tail = silent.length === 0 ? 'All services are still available.' : '';
-  const problem = hasQuorum ? leadingProblem(situation, silent.length + failed.length > 0) : undefined;
-  if (problem !== undefined) return ofProblem(problem, present, situation);
+  if (hasQuorum && isExplained(situation, silent.length + failed.length > 0)) return besideProblem(present, situation);
   if (silent.length > 0)
     return {
       headline: `No member is available for ${formatNames(silent)}.`,
@@ -112,8 +110,7 @@ function ofCluster(present: readonly Member[], situation: Situation): Headline {
       rest: 'Requests are still routed.',
       lead: 'The coordinator is lagging behind their heartbeats.',
     };
-  const recovering = situation.problems?.find(({ affected }) => affected !== undefined);
-  if (recovering !== undefined) return ofProblem(recovering, present, situation);
+  if (situation.problems?.some(({ affected }) => affected !== undefined)) return besideProblem(present, situation);
   if (hasNoService(present))
     return {
       headline: 'No service has joined yet.',
@@ -123,40 +120,45 @@ function ofCluster(present: readonly Member[], situation: Situation): Headline {
   return wellOf(present, share, nowUnixMs);
 }
 
-/** The worst problem that needs attention, unless the live view, which is some seconds ahead, shows something worse. */
-function leadingProblem({ problems = [], mutes = [], brakes }: Situation, hasOutage: boolean): Problem | undefined {
-  const isCritical = ({ severity }: Problem): boolean => severity === 'critical';
-  const [worst] = problems
-    .filter(({ kind }) => kind !== 'back')
-    .toSorted(
-      (a, b) =>
-        Number(isHandled(a, mutes)) - Number(isHandled(b, mutes)) ||
-        Number(isCritical(b)) - Number(isCritical(a)) ||
-        (b.affected?.length ?? 0) - (a.affected?.length ?? 0),
-    );
-  if (worst === undefined) return undefined;
-  const isUnexplained = (hasOutage || brakes.length > 0) && !problems.some(isCritical);
-  if (!isCritical(worst)) return isUnexplained ? undefined : worst;
+/** Whether the open problems say the worst. The live view is some seconds ahead of them, and may show something worse. */
+function isExplained({ problems = [], brakes }: Situation, hasOutage: boolean): boolean {
+  const open = problems.filter(({ kind }) => kind !== 'back');
+  const critical = open.filter(({ severity }) => severity === 'critical');
+  if (critical.length === 0) return open.length > 0 && !hasOutage && brakes.length === 0;
   // The headline for a brake names the same cause, and adds why no member is declared down.
-  return brakes.length > 0 && !hasOutage && ['zone', 'silence'].includes(worst.kind) ? undefined : worst;
+  return hasOutage || brakes.length === 0 || critical.some(({ kind }) => kind !== 'zone' && kind !== 'silence');
 }
 
-function ofProblem(problem: Problem, present: readonly Member[], { problems = [], brakes }: Situation): Headline {
-  const { title, kind, severity, affected = [] } = problem;
-  const [incident, silent] = [incidentOf(present), unanswered(present, brakes)];
-  const are = affected.length === 1 ? 'is' : 'are';
-  const who = `${formatNames(affected.map(affectedName), 4)} ${are} ${kind === 'back' ? 'recovering' : 'affected'}.`;
-  const isMild = severity === 'warning' && problems.every((other) => other.severity === 'warning');
-  const calm = isMild && incident !== '' ? 'All services are still available.' : '';
-  const lead = [
-    ...[problem.acknowledged, problem.silenced].map((note) => note && `${noteOf(note)}.`),
-    silent.length > 0 && `No member is available for ${formatNames(silent)}.`,
-    incident,
-    // Omit the share if all members take requests: they may still be failing them.
-    takersOf(present, brakes).length < present.length && shareOf(present, brakes),
-    problems.length > 1 && `${formatCount(problems.length - 1, 'other problem is', 'other problems are')} open.`,
-  ];
-  return { headline: `${title}.`, rest: affected.length > 0 ? who : calm, lead: lead.filter(Boolean).join(' ') };
+/** The problem itself follows as a card, so the headline says only what the members add to it. */
+function besideProblem(present: readonly Member[], { brakes }: Situation): Headline {
+  const silent = unanswered(present, brakes);
+  return {
+    headline: silent.length > 0 ? `No member is available for ${formatNames(silent)}.` : '',
+    rest: present.some(({ status }) => status === 'DOWN' || status === 'SUSPECT') ? incidentOf(present) : '',
+    lead: '',
+  };
+}
+
+/** The badge of the whole cluster. Undefined while the problems have not been read. */
+export function statusOf({
+  members,
+  brakes,
+  problems,
+  hasQuorum,
+  hasCoordinators,
+  link,
+}: Situation): Status | undefined {
+  const present = members.filter(({ status }) => status !== 'LEFT');
+  if (link.state === 'lost') return ['unknown', 'offline'];
+  if (!hasQuorum) return ['down', hasCoordinators ? 'no quorum' : 'no backend'];
+  if (problems === undefined) return undefined;
+  const hasOutage = unanswered(present, brakes).length + failedServices(present).length > 0;
+  const isCritical = hasOutage || problems.some(({ severity }) => severity === 'critical');
+  if (problems.length > 0) return [isCritical ? 'down' : 'degraded', formatCount(problems.length, 'problem')];
+  if (hasOutage) return ['down', 'outage'];
+  if (incidentOf(present) !== '' || brakes.length > 0) return ['degraded', 'degraded'];
+  if (present.some(({ isUnknown }) => isUnknown)) return ['unknown', 'unknown'];
+  return hasNoService(present) ? undefined : ['healthy', 'healthy'];
 }
 
 function byGossip(present: readonly Member[], { gossipNodes, ageMs }: Situation): Headline {

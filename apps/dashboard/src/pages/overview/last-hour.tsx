@@ -6,7 +6,7 @@ import { useRead } from '../../data/reads.js';
 import { formatMinute } from '../../parts/time.js';
 import styles from './last-hour.module.css';
 
-const HEIGHT = 44;
+const HEIGHT = 32;
 /** Minimum scale of the strip, so that one member is visible and a few do not fill it. */
 const FULL_MIN = 5;
 
@@ -44,11 +44,6 @@ export const LastHour = memo(function LastHour(): ReactNode {
             </span>
           );
         })}
-      </div>
-      <div className={styles.axis}>
-        <span>{formatMinute(fromUnixMs)}</span>
-        <span>{worst === 0 ? 'all members healthy, last hour' : 'unhealthy members, last hour'}</span>
-        <span>now</span>
       </div>
     </div>
   );

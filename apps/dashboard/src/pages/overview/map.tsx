@@ -157,14 +157,14 @@ const Head = ({ grid }: { readonly grid: Grid }): ReactNode => (
         scope="col"
         style={{ '--name': `${Math.max(0, ...grid.rows.map(({ name }) => name.length))}ch` } as CSSProperties}
       >
-        <Hidden>Service, and how many of its members </Hidden>
-        <span className={styles.share}>take requests</span>
+        <Hidden>Service, and how many of its members are </Hidden>
+        <span className={styles.share}>in use</span>
       </th>
       {grid.zones.map((zone) => (
         <th key={zone.name} scope="col">
           <span className={styles.zone}>
             <span>
-              <b>{zone.name === 'default' && grid.zones.length === 1 ? 'Members' : zone.name}</b>{' '}
+              <b>{zone.name === 'default' && grid.zones.length === 1 ? 'All zones' : zone.name}</b>{' '}
               <span className={styles.share}>{formatShare(zone)}</span>
             </span>
             {grid.size === 'named' ? <span className={styles.share}>health</span> : null}

@@ -1,4 +1,4 @@
-/** The overview page: overall health, the most urgent problems, their age, and the zones and services affected. */
+/** The overview page: the open problems, every service with its figures, then the members and their recent past. */
 import type { ClusterProblems, CoordinatorsView } from '@muster/contracts';
 import { type ReactNode, useMemo, useState } from 'react';
 import { useSearchParams } from 'wouter';
@@ -8,22 +8,23 @@ import { useCoordinators, useProblems } from '../../data/sources.js';
 import { store } from '../../data/store.js';
 import { Counts } from '../../parts/counts.js';
 import { Mixtures } from '../../parts/mixtures.js';
-import { Columns, Page, Section } from '../../parts/page.js';
+import { Columns, Page, type PageProps, Section } from '../../parts/page.js';
 import { ClosedProblems } from '../../parts/problems.js';
 import { foldedOf } from '../service/status.js';
 import { Coordinators } from './coordinators.js';
 import { FirstSteps } from './first-steps.js';
-import { hasNoService, headlineOf } from './headline.js';
-import { LastHour } from './last-hour.js';
+import { hasNoService, headlineOf, type Situation, statusOf } from './headline.js';
+
 import { MemberMap } from './map.js';
 import { Incidents } from './incidents.js';
 import { Services } from './services.js';
+import { Totals } from './totals.js';
 import { WhatHappened } from './what-happened.js';
 
 export function OverviewPage(): ReactNode {
   const isKnown = useIsKnown();
   const members = useMembers();
-  if (!isKnown) return <Page title="" headline="Overview" />;
+  if (!isKnown) return <Page title="Overview" tab="" />;
   return members.length === 0 ? <Empty /> : <Known />;
 }
 
@@ -49,40 +50,33 @@ function Known(): ReactNode {
   const [isUnfolded, setIsUnfolded] = useState(false);
   const coordinators = useCoordinators();
   return (
-    <Page {...useHeadline(coordinators, answer)} below={<Counts filter={filter} />} picture={<LastHour />}>
+    <Page {...useHeadline(coordinators, answer)}>
+      <Incidents answer={answer} coordinators={coordinators} />
+      <Mixtures />
+      {isNew ? <FirstSteps /> : null}
+      <Totals problems={problems} />
+      {problems && <Services problems={problems} folded={folded} isUnfolded={isUnfolded} onUnfold={setIsUnfolded} />}
+      <Section title="Members" id="map" more={<Counts filter={filter} />}>
+        <MemberMap
+          filter={isFiltering(filter) ? filter : null}
+          hidden={isUnfolded || isFiltering(filter) ? null : folded}
+        />
+      </Section>
       <Columns
         aside={
           <>
             <ClosedProblems title="Past problems" of={answer?.closed ?? []} />
-            <WhatHappened />
             <Coordinators of={coordinators} />
           </>
         }
       >
-        <Incidents answer={answer} coordinators={coordinators} />
-        <Mixtures />
-        {problems && <Services problems={problems} folded={folded} isUnfolded={isUnfolded} onUnfold={setIsUnfolded} />}
-        <Section title="Members by service and zone" isQuiet id="map">
-          <MemberMap
-            filter={isFiltering(filter) ? filter : null}
-            hidden={isUnfolded || isFiltering(filter) ? null : folded}
-          />
-        </Section>
-        {isNew ? <FirstSteps /> : null}
+        <WhatHappened />
       </Columns>
     </Page>
   );
 }
 
-function useHeadline(
-  group: CoordinatorsView | undefined,
-  answer: ClusterProblems | undefined,
-): {
-  title: string;
-  headline: string;
-  rest: string;
-  lead: string;
-} {
+function useHeadline(group: CoordinatorsView | undefined, answer: ClusterProblems | undefined): PageProps {
   const [members, brakes, hasQuorum, link, nowUnixMs] = [
     useMembers(),
     useBrakes(),
@@ -90,9 +84,9 @@ function useHeadline(
     useLink(),
     useNow(),
   ];
-  const texts = headlineOf({
+  const situation: Situation = {
     problems: answer?.problems,
-    mutes: answer?.mutes,
+
     members,
     brakes,
     hasQuorum,
@@ -102,7 +96,8 @@ function useHeadline(
     link,
     ageMs: store.ageMs(),
     nowUnixMs,
-  });
+  };
   const bad = members.filter(({ status }) => status === 'DOWN' || status === 'SUSPECT').length;
-  return { title: bad === 0 ? '' : `(${bad}) Overview`, ...texts };
+  const tab = bad === 0 ? '' : `(${bad}) Overview`;
+  return { title: 'Overview', tab, status: statusOf(situation), ...headlineOf(situation) };
 }

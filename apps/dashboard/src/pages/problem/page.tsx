@@ -9,6 +9,7 @@ import {
   formatReturns,
   hasKey,
   hasOldFigures,
+  isAccepted,
   measurePeriod,
   stateOf,
   stateWord,
@@ -17,20 +18,20 @@ import type { ReactNode } from 'react';
 import { Link, useSearchParams } from 'wouter';
 import { useEachSecond, useIsKnown, useMember } from '../../data/hooks.js';
 import { memberLink, problemLink } from '../../data/links.js';
-import { shapeOf } from '../../data/problems.js';
+
 import { useProblems } from '../../data/sources.js';
 import { Facts } from '../../parts/facts.js';
 import { useHasLogs } from '../../parts/logs-link.js';
-import { Columns, Page, Section } from '../../parts/page.js';
+import { Columns, Disclosure, Page, Section } from '../../parts/page.js';
 import { ProblemCharts, useProblemPerformance } from '../../parts/performance/charts.js';
 import { ClosedProblems, FigureAge } from '../../parts/problems.js';
 import rows from '../../parts/problems.module.css';
 import { Shape } from '../../parts/shape.js';
 import { noteOf } from '../../parts/silences/texts.js';
-import { Ago, formatDayAndClock, Moment } from '../../parts/time.js';
+import { Ago, formatDayAndClock, formatZonedMoment } from '../../parts/time.js';
 import { GroupTrends, ServiceTrends } from '../../parts/trends.js';
 import { PAGE } from '../../paths.js';
-import { Callers } from '../service/observed.js';
+
 import styles from './page.module.css';
 import { Path } from './path.js';
 import { Places } from './place-list.js';
@@ -41,7 +42,7 @@ import { helpSectionOf } from './help.js';
 import { MissingProblem } from './missing.js';
 import { scopeOf } from './receiver-scope.js';
 import { ProblemActions, ProblemSilences } from './silencing.js';
-import { Summary } from './summary.js';
+import { Outcome, Summary } from './summary.js';
 import { useProblem } from './use-problem.js';
 
 export function ProblemPage(): ReactNode {
@@ -50,7 +51,7 @@ export function ProblemPage(): ReactNode {
   const value = useProblems();
   const problem = useProblem(key, opened, value);
   if (typeof problem === 'string') return <MissingProblem requestedKey={key} absence={problem} all={value} />;
-  if (value === undefined || problem === undefined) return <Page title="Problem" headline="Problem" />;
+  if (value === undefined || problem === undefined) return <Page title="Problem" />;
   return (
     <Found key={`${problem.key} ${problem.openedAtUnixMs}`} problem={problem} all={value} requestedKey={key}>
       <Related problem={problem} all={value} requestedKey={key} />
@@ -67,32 +68,42 @@ interface FoundProps {
 }
 
 function Found({ problem, all, requestedKey, children }: FoundProps): ReactNode {
-  const { key, closedAtUnixMs, service, group, kafka } = problem;
-  const isDependency = key.startsWith('dependency/');
+  const { closedAtUnixMs } = problem;
+  const isOpen = closedAtUnixMs === undefined;
   const performance = useProblemPerformance(problem);
   const isMuted = all.mutes.some((one) => hasKey(problem, one.key));
-  const { lead, ...heading } = headingOf(problem);
   return (
-    <Page {...heading} lead={closedAtUnixMs === undefined ? <StatusLine problem={problem} isMuted={isMuted} /> : lead}>
+    <Page {...headingOf(problem)} lead={isOpen ? <StatusLine problem={problem} isMuted={isMuted} /> : endOf(problem)}>
+      {isOpen && <ProblemActions problem={problem} all={all} />}
+      {children}
+      {isOpen ? <Summary problem={problem} /> : <Outcome problem={problem} />}
+      {isOpen && <ProblemSilences problem={problem} all={all} />}
+      {performance && <ProblemCharts of={performance} problem={problem} />}
       <Columns aside={<Aside problem={problem} all={all} />}>
-        <div className={styles.first}>
-          {children}
-          <Summary problem={problem} />
-          <div>
-            <ProblemActions problem={problem} all={all} />
-          </div>
-        </div>
-        <ProblemSilences problem={problem} all={all} />
-        {performance && <ProblemCharts of={performance} problem={problem} />}
         <Path problem={problem} open={all.problems} requestedKey={requestedKey} />
         <Timeline problem={problem} />
-        {isDependency ? <Callers targetKey={key} /> : <Members problem={problem} />}
-        {service === undefined || isDependency ? null : (
-          <ServiceTrends name={service} isBrief={performance !== undefined} />
-        )}
-        {group === undefined ? null : <GroupTrends group={group} kafka={kafka ?? null} />}
+        {isOpen && <Present problem={problem} hasCharts={performance !== undefined} />}
       </Columns>
     </Page>
+  );
+}
+
+function endOf(problem: Problem): string {
+  const reported = `It was reported as “${problem.title}”.`;
+  if (problem.partOf !== undefined) return `${reported} It became part of a larger problem.`;
+  return isAccepted(problem) ? `${reported} It had not recovered, and became the new baseline.` : reported;
+}
+
+/** Members and trends are those of today, so a closed problem has none. */
+function Present({ problem, hasCharts }: Pick<FoundProps, 'problem'> & { readonly hasCharts: boolean }): ReactNode {
+  const { key, service, group, kafka } = problem;
+  if (key.startsWith('dependency/')) return null;
+  return (
+    <>
+      <Members problem={problem} />
+      {service === undefined || hasCharts ? null : <ServiceTrends name={service} isBrief={false} />}
+      {group === undefined ? null : <GroupTrends group={group} kafka={kafka ?? null} />}
+    </>
   );
 }
 
@@ -152,16 +163,12 @@ const largerOf = (
 
 function StatusLine({ problem, isMuted }: { readonly problem: Problem; readonly isMuted: boolean }): ReactNode {
   return (
-    <span className={styles.status}>
-      <Shape state={shapeOf(problem)} />
-      <span>
-        <b>{problem.severity === 'critical' ? 'Critical' : 'Warning'}</b>, open for{' '}
-        <Ago unixMs={problem.openedAtUnixMs} />
-        {isMuted ? ', muted' : ''}
-        {problem.acknowledged && `, acknowledged by ${problem.acknowledged.by}`}
-        {problem.silenced && ', silenced'}. <FigureAge problem={problem} />
-      </span>
-    </span>
+    <>
+      Open for <Ago unixMs={problem.openedAtUnixMs} />
+      {isMuted ? ', muted' : ''}
+      {problem.acknowledged && `, acknowledged by ${problem.acknowledged.by}`}
+      {problem.silenced && ', silenced'}. <FigureAge problem={problem} />
+    </>
   );
 }
 
@@ -175,19 +182,9 @@ function Aside({ problem, all }: Omit<FoundProps, 'children' | 'requestedKey'>):
       <Section title="This problem">
         <Facts
           of={[
-            ['Started', <Moment key="began" hasSeconds unixMs={period?.startedAtUnixMs ?? openedAtUnixMs} />],
-            [
-              partOf === undefined ? 'Ended' : 'Merged',
-              period === undefined ? (
-                'not yet'
-              ) : (
-                <Moment
-                  key="ended"
-                  hasSeconds
-                  unixMs={partOf === undefined ? period.endedAtUnixMs : (closedAtUnixMs ?? 0)}
-                />
-              ),
-            ],
+            ['Started', formatZonedMoment(period?.startedAtUnixMs ?? openedAtUnixMs)],
+            ...(period && partOf === undefined ? [['Ended', formatZonedMoment(period.endedAtUnixMs)] as const] : []),
+            ...(period && partOf !== undefined ? [['Merged', formatZonedMoment(closedAtUnixMs ?? 0)] as const] : []),
             ...(returns === undefined ? [] : [['Recurred', formatReturns(returns)] as const]),
             ...(period && acknowledged ? [['On call', noteOf(acknowledged)] as const] : []),
             ...(period && silenced ? [['Not sent', noteOf(silenced)] as const] : []),
@@ -196,8 +193,8 @@ function Aside({ problem, all }: Omit<FoundProps, 'children' | 'requestedKey'>):
         />
         <CopyMarkdown problem={problem} />
       </Section>
-      {receivers === undefined ? null : (
-        <Section title="Notifications">
+      {receivers === undefined || period ? null : (
+        <Disclosure title="Notifications" isOpen={receivers.some(({ fault }) => fault !== '')}>
           {receivers.length === 0 ? (
             <p className={styles.quiet}>
               No notifications are sent. Configure a receiver on the coordinators, such as notify.slackUrl or
@@ -211,7 +208,7 @@ function Aside({ problem, all }: Omit<FoundProps, 'children' | 'requestedKey'>):
               ])}
             />
           )}
-        </Section>
+        </Disclosure>
       )}
       <ClosedProblems
         title="Past problems"
@@ -222,11 +219,11 @@ function Aside({ problem, all }: Omit<FoundProps, 'children' | 'requestedKey'>):
 }
 
 function Members({ problem }: { readonly problem: Problem }): ReactNode {
-  const { nodeIds, memberCount, closedAtUnixMs, kind } = problem;
-  const isExplained = closedAtUnixMs === undefined && memberCount === 1 && (kind === 'stuck' || kind === 'failing');
+  const { nodeIds, memberCount, kind } = problem;
+  const isExplained = memberCount === 1 && (kind === 'stuck' || kind === 'failing');
   if (!useIsKnown() || nodeIds.length === 0) return null;
   return (
-    <Section title="Members now">
+    <Section title="Members">
       <ul className={rows.rows}>
         {nodeIds.toSorted().map((nodeId) => (
           <MemberRow key={nodeId} nodeId={nodeId} isExplained={isExplained} />

@@ -1,13 +1,13 @@
 /** The path from the cause to those affected: nested lists, drawn as boxes and arrows. */
 import type { Problem } from '@muster/contracts';
-import { affectedName, affectedTree, type Branch, rootOf, type ShownService } from '@muster/explain';
+import { affectedIn, affectedName, affectedTree, type Branch, rootOf, type ShownService } from '@muster/explain';
 import { type ReactNode, useMemo, useState } from 'react';
 import { Link } from 'wouter';
 import { useMembers } from '../../data/hooks.js';
 import { groupLink, serviceLink } from '../../data/links.js';
 import { shapeOf } from '../../data/problems.js';
 import { Button } from '../../parts/button.js';
-import { Section } from '../../parts/page.js';
+import { Disclosure } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
 import { serviceStatusOf, shownServicesOf } from '../service/status.js';
 import styles from './path.module.css';
@@ -34,9 +34,10 @@ export function Path({ problem, open, requestedKey }: PathProps): ReactNode {
   if (root === null || tree.length === 0) return null;
   const isOpen = problem.closedAtUnixMs === undefined;
   const measure = root.isKnown ? (isOpen && problem.kind !== 'back' ? styles[problem.severity] : '') : styles.unknown;
-  const title = `Cause and ${problem.affected?.length} affected`;
+  const title = isOpen ? 'How it spreads' : 'How it spread';
+  // The summary names those affected. The path opens for a reader who came by the link of one of them.
   return (
-    <Section title={isOpen ? title : `${title}, at the time`}>
+    <Disclosure title={title} isOpen={affectedIn(problem, requestedKey) !== undefined}>
       <div className={styles.path}>
         <div className={depthOf(tree) <= ACROSS_DEPTH_MAX ? styles.across : undefined}>
           <p className={`${styles.box} ${measure}`}>
@@ -45,7 +46,7 @@ export function Path({ problem, open, requestedKey }: PathProps): ReactNode {
           <Branches of={tree} services={isOpen ? services : []} requestedKey={requestedKey} />
         </div>
       </div>
-    </Section>
+    </Disclosure>
   );
 }
 

@@ -1,7 +1,7 @@
 /** The pages that show more of a problem. Pure. */
 import type { Problem } from '@muster/contracts';
 import { queryFor } from '../../data/filter.js';
-import { groupLink, logsLink, type LogsPlace, serviceLink } from '../../data/links.js';
+import { groupLink, logsLink, type LogsPlace, serviceLink, subjectLink } from '../../data/links.js';
 
 export type Place = readonly [href: string, text: string];
 
@@ -30,7 +30,11 @@ export function placesOfKey(key: string, kafka?: string): Place[] {
   const [, kind, name = ''] = /^(\w+)\/(.+)$/s.exec(key) ?? [];
   const events = (of: Parameters<typeof queryFor>[0]): Place => [`/events${queryFor(of)}`, 'Recent events'];
   if (kind === 'service') return [[serviceLink(name), `The service ${name}`], events({ service: name })];
-  if (kind === 'dependency') return [['/topology', 'The topology']];
+  if (kind === 'dependency')
+    return [
+      [subjectLink(key), 'Its callers and figures'],
+      ['/topology', 'The topology'],
+    ];
   if (kind === 'group') return [[groupLink(name, kafka), `The partitions of ${name}`]];
   if (kind === 'job' || kind === 'script') return [['/leases', 'The leases']];
   if (kind === 'check' || kind === 'host' || key === 'zone/default')

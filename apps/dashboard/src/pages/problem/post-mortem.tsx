@@ -11,10 +11,16 @@ import styles from './page.module.css';
 const isoOf = (unixMs: number): string => new Date(unixMs).toISOString();
 
 export function Timeline({ problem }: { readonly problem: Problem }): ReactNode {
-  const timeline = listTimeline(problem);
+  const [isWhole, setIsWhole] = useState(false);
+  const all = listTimeline(problem);
+  // The summary has named those affected, so their entries wait behind a button.
+  const timeline = isWhole ? all : all.filter(({ kind }) => kind !== 'affected');
   const days = timeline.map(({ atUnixMs }) => formatDay(atUnixMs));
-  return timeline.length === 0 ? null : (
-    <Section title="Timeline">
+  return all.length === 0 ? null : (
+    <Section
+      title="Timeline"
+      more={timeline.length < all.length && <Button onClick={() => setIsWhole(true)}>Show all</Button>}
+    >
       <ol className={styles.timeline}>
         {timeline.map(({ atUnixMs, kind, text }, at) => (
           <li key={at}>
@@ -22,7 +28,7 @@ export function Timeline({ problem }: { readonly problem: Problem }): ReactNode 
               {days[at] === days[at - 1] ? '' : `${days[at]}, `}
               {formatClock(atUnixMs)}
             </time>
-            {kind === 'opened' ? <b>{text}</b> : <span>{text}</span>}
+            {kind === 'opened' ? <b>{text === problem.title ? 'Opened' : text}</b> : <span>{text}</span>}
           </li>
         ))}
       </ol>

@@ -1,7 +1,8 @@
-/** What an operator can do about one problem, and what has been done. */
+/** What an operator can do about an open problem, and what has been done. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
 import { hasKey } from '@muster/explain';
 import type { ReactNode } from 'react';
+import { useSession } from '../../data/session.js';
 import { Section } from '../../parts/page.js';
 import { SilenceActions } from '../../parts/silences/actions.js';
 import type { Action } from '../../parts/silences/form.js';
@@ -13,31 +14,25 @@ interface SilencingProps {
 }
 
 export function ProblemActions({ problem, all }: SilencingProps): ReactNode {
-  const { key, service, acknowledged, closedAtUnixMs } = problem;
+  const { key, service, acknowledged } = problem;
+  const session = useSession();
   const subjectKey = /^(?:service|dependency)\//.test(key) || service === undefined ? key : `service/${service}`;
+  // Without a sign-in, everybody has the same user name, so the page cannot tell who reads it.
+  const isMine = Boolean(session?.csrfToken) && acknowledged?.by === session?.user;
   const actions: Action[] = [
-    { kind: 'expected', label: 'This is expected', problem },
+    ...(isMine ? [] : [{ kind: 'acknowledged', label: acknowledged ? 'Take over' : 'Acknowledge', problem } as const]),
+    { kind: 'expected', label: 'Expected', problem },
     { kind: 'maintenance', label: 'Maintenance', subjectKey },
     { kind: 'muted', label: 'Mute', problem },
   ];
-  if (closedAtUnixMs === undefined)
-    actions.unshift({
-      kind: 'acknowledged',
-      label: acknowledged ? 'Take over' : 'Acknowledge',
-      problem,
-    });
   return <SilenceActions of={actions} all={all} />;
 }
 
-/** A closed problem has its own notes among its facts. An acknowledgement of its key is that of a later problem. */
 export function ProblemSilences({ problem, all }: SilencingProps): ReactNode {
-  const isOpen = problem.closedAtUnixMs === undefined;
-  const own = (all.silences ?? []).filter(({ id, kind, key = '' }) =>
-    isOpen ? hasKey(problem, key) || id === problem.silenced?.id : kind !== 'acknowledged' && hasKey(problem, key),
-  );
+  const own = (all.silences ?? []).filter(({ id, key = '' }) => hasKey(problem, key) || id === problem.silenced?.id);
   const mutes = all.mutes.filter(({ key }) => hasKey(problem, key));
   return own.length + mutes.length === 0 ? null : (
-    <Section title={isOpen ? 'Silences' : 'Silences in force now'}>
+    <Section title="Silences">
       <SilenceList silences={own} mutes={mutes} problems={all.problems} />
     </Section>
   );

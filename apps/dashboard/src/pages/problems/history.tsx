@@ -42,10 +42,8 @@ export function PastProblems({ kept }: { readonly kept: readonly Problem[] }): R
       {value?.problems.length === 0 && <p className={rows.quiet}>No problem has closed in this period.</p>}
       {shownCount < problems.length ? (
         <p className={rows.note}>
-          <Button kind="plain" onClick={() => setShownCount(shownCount + ROWS.more)}>
-            Show more
-          </Button>{' '}
-          ({shownCount} of {problems.length + omittedCount} shown)
+          <Button onClick={() => setShownCount(shownCount + ROWS.more)}>Show more</Button> ({shownCount} of{' '}
+          {problems.length + omittedCount} shown)
         </p>
       ) : (
         omittedCount > 0 && <p className={rows.note}>And {formatCount(omittedCount, 'earlier problem')}.</p>

@@ -4,12 +4,12 @@ import type { ReactNode } from 'react';
 import { useProblems } from '../../data/sources.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { ClosedProblems, ProblemList } from '../../parts/problems.js';
-import rows from '../../parts/problems.module.css';
+
 import { SilenceActions } from '../../parts/silences/actions.js';
 import type { Action } from '../../parts/silences/form.js';
 import { SilenceList } from '../../parts/silences/list.js';
 import { Noisiest, PastProblems } from './history.js';
-import { headlineOf } from './texts.js';
+import { headingOf } from './texts.js';
 
 const ACTIONS: readonly Action[] = [
   { kind: 'maintenance', label: 'Plan maintenance' },
@@ -18,13 +18,13 @@ const ACTIONS: readonly Action[] = [
 
 export function ProblemsPage(): ReactNode {
   const all = useProblems();
-  if (all === undefined) return <Page title="Problems" headline="Problems" />;
+  if (all === undefined) return <Page title="Problems" />;
   // A cluster without coordinators has neither silences nor a history.
   const hasHistory = all.silences !== undefined;
   return (
-    <Page title="Problems" {...headlineOf(all)} below={<SilenceActions of={ACTIONS} all={all} />}>
+    <Page title="Problems" {...headingOf(all)}>
+      <ProblemList of={all} />
       <Columns aside={hasHistory && <Noisiest />}>
-        <ProblemList title="Open" of={all} />
         {all.receivers === null ? null : <Silences {...all} />}
         {hasHistory ? <PastProblems kept={all.closed} /> : <ClosedProblems title="Closed" of={all.closed} />}
       </Columns>
@@ -32,9 +32,12 @@ export function ProblemsPage(): ReactNode {
   );
 }
 
-const Silences = ({ silences = [], mutes, problems }: ClusterProblems): ReactNode => (
-  <Section title="Silences">
-    <SilenceList {...{ silences, mutes, problems }} />
-    {silences.length + mutes.length === 0 && <p className={rows.quiet}>Nothing is silenced.</p>}
-  </Section>
-);
+function Silences(all: ClusterProblems): ReactNode {
+  const { silences = [], mutes, problems } = all;
+  return (
+    <Section title="Silences" more={silences.length + mutes.length === 0 && 'Nothing is silenced.'}>
+      <SilenceActions of={ACTIONS} all={all} />
+      <SilenceList {...{ silences, mutes, problems }} />
+    </Section>
+  );
+}

@@ -2,18 +2,22 @@
 import type { ClusterProblems, PastProblem, ProblemSource } from '@muster/contracts';
 import { describeLostWork, formatCount, formatSeconds, measureLastedMs } from '@muster/explain';
 import { isHandled } from '../../data/problems.js';
+import type { Status } from '../../parts/badge.js';
 import { labelOf } from '../../parts/silences/texts.js';
 
-export function headlineOf({ problems, omittedCount, mutes }: ClusterProblems): Record<'headline' | 'rest', string> {
+export function headingOf({ problems, omittedCount, mutes }: ClusterProblems): { status: Status; rest: string } {
   const count = problems.length + omittedCount;
-  if (count === 0) return { headline: 'No problem is open.', rest: '' };
-  const headline = `${formatCount(count, 'problem is', 'problems are')} open.`;
+  if (count === 0) return { status: ['healthy', 'none open'], rest: '' };
+  const status: Status = [
+    problems.some(({ severity }) => severity === 'critical') ? 'down' : 'degraded',
+    `${count} open`,
+  ];
   const handled = problems.filter((problem) => isHandled(problem, mutes));
-  if (handled.length === 0) return { headline, rest: '' };
+  if (handled.length === 0) return { status, rest: '' };
   if (handled.length < count)
-    return { headline, rest: `${formatCount(count - handled.length, 'needs', 'need')} attention.` };
+    return { status, rest: `${formatCount(count - handled.length, 'needs', 'need')} attention.` };
   const words = new Set(handled.map(({ acknowledged }) => (acknowledged ? 'acknowledged' : 'silenced')));
-  return { headline, rest: `${count === 1 ? 'It' : 'Each'} is ${[...words].join(' or ')}.` };
+  return { status, rest: `${count === 1 ? 'It' : 'Each'} is ${[...words].join(' or ')}.` };
 }
 
 export const outcomeOf = (past: PastProblem): string =>

@@ -6,7 +6,7 @@ import {
   briefly,
   concerns,
   formatCount,
-  formatTaking,
+  formatNumber,
   stateOf,
   STATES,
   stateWord,
@@ -20,18 +20,26 @@ import { memberLink } from '../../data/links.js';
 import { useRead } from '../../data/reads.js';
 import { useProblems, useTopology } from '../../data/sources.js';
 import type { Member } from '../../live/brief-message.js';
+import { BUTTON_CLASS } from '../../parts/button.js';
+import { Figure, Figures } from '../../parts/figures.js';
 import { LogsLink } from '../../parts/logs-link.js';
 import { Mixtures } from '../../parts/mixtures.js';
-import { Columns, Page, Section } from '../../parts/page.js';
-import { PerformanceNotes, PerformanceSections, usePerformance } from '../../parts/performance/performance.js';
+import { Columns, Page, type PageProps, Section } from '../../parts/page.js';
+import {
+  PerformanceNotes,
+  PerformanceSections,
+  RangeChoice,
+  usePerformance,
+} from '../../parts/performance/performance.js';
 import { ClosedProblems, Problems } from '../../parts/problems.js';
+import rows from '../../parts/problems.module.css';
 import { Shape } from '../../parts/shape.js';
 import { useHasStorage } from '../../parts/storage.js';
 import { ServiceTrends } from '../../parts/trends.js';
-import rows from '../overview/services.module.css';
+
 import { calledByRows, callsRows } from './observed.js';
 import styles from './page.module.css';
-import { leadOf, serviceStatusOf, shownServicesOf } from './status.js';
+import { leadOf, serviceStatusOf, shownServicesOf, takingOf } from './status.js';
 import { CallRow, CallsNote, ReadRow, ReadsNote } from './ties.js';
 
 /** Members beyond these are listed only if they are not healthy, and at most `UNWELL_MAX` of those. */
@@ -53,29 +61,32 @@ export function ServicePage({ name }: Named): ReactNode {
   const [open = [], closed = []] = [answer?.problems, answer?.closed].map((some) =>
     some?.filter((one) => concerns(one, name) && one.partOf === undefined),
   );
-  if (!isKnown) return <Page title={name} headline={name} />;
+  if (!isKnown) return <Page title={name} />;
   const hasOnlyJobs = service === undefined && performance?.jobs !== undefined;
-  const state = hasOnlyJobs
-    ? 'runs only jobs'
-    : `${service === undefined ? 'has' : 'is'} ${serviceStatusOf(service)[1]}`;
-  const heading = {
-    headline: `${name} ${state}.`,
-    rest: service?.faultyCount ? `${formatTaking(service)} take requests.` : '',
-    lead: hasOnlyJobs ? '' : leadOf(service, open),
-  };
+  const heading: Pick<PageProps, 'status' | 'lead'> = hasOnlyJobs
+    ? { status: ['healthy', 'only jobs'] }
+    : { status: serviceStatusOf(service), lead: leadOf(service, open) };
+  const [takingCount, expectedCount] = service === undefined ? [0, 0] : takingOf(service);
+  const taking = expectedCount > 0 && (
+    <Figure name="Members" value={formatNumber(takingCount)} note={`/ ${formatNumber(expectedCount)}`} />
+  );
   return (
     <Page
       title={name}
       // Members alone do not say whether a service is well, or whose fault it is.
-      {...(answer === undefined ? { headline: name } : heading)}
-      below={
-        <p className={styles.links}>
-          <LogsLink to={{ service: name }}>Logs</LogsLink>
-          <Link href={`/events${queryFor({ service: name })}`}>Events</Link>
-          <Link href="/topology">Topology</Link>
-        </p>
-      }
+      {...(answer && heading)}
+      about={<About />}
+      actions={performance && <RangeChoice />}
     >
+      <Problems answer={answer} service={name} />
+      <Mixtures service={name} />
+      {performance === undefined ? (
+        taking && <Figures>{taking}</Figures>
+      ) : (
+        <PerformanceSections of={performance} problems={[...open, ...closed]}>
+          {taking}
+        </PerformanceSections>
+      )}
       <Columns
         aside={
           <>
@@ -87,19 +98,40 @@ export function ServicePage({ name }: Named): ReactNode {
           </>
         }
       >
-        <Problems answer={answer} service={name} />
-        <Mixtures service={name} />
-        <PerformanceSections of={performance} problems={[...open, ...closed]} />
         {service === undefined ? null : (
           <>
             <Members name={name} members={members} />
-            <ServiceTrends name={name} isBrief={Boolean(performance?.rows.length)} />
+            <ServiceTrends name={name} isBrief={Boolean(performance?.rows.length || performance?.uncounted)} />
           </>
         )}
+        <p className={styles.links}>
+          <LogsLink className={BUTTON_CLASS} to={{ service: name }}>
+            Logs
+          </LogsLink>
+          <Link className={BUTTON_CLASS} href={`/events${queryFor({ service: name })}`}>
+            Events
+          </Link>
+          <Link className={BUTTON_CLASS} href="/topology">
+            Topology
+          </Link>
+        </p>
       </Columns>
     </Page>
   );
 }
+
+const About = (): ReactNode => (
+  <>
+    <p>
+      The routes include handlers and jobs. While a problem is open and no range is chosen, figures and tables cover
+      only the time since it began. Members are those that take requests, of those that should.
+    </p>
+    <p>
+      A bar is as long as the time that a route takes in all. It divides that into calls, waits for a pooled connection,
+      the busy event loop, and the rest, which Muster does not observe. Choose a route to see its parts by name.
+    </p>
+  </>
+);
 
 function Members({ name, members }: Named & { readonly members: readonly Member[] }): ReactNode {
   const nowUnixMs = useNow();
@@ -117,13 +149,13 @@ function Members({ name, members }: Named & { readonly members: readonly Member[
           const label = stateWord(member);
           return (
             <li key={member.nodeId}>
-              <Link href={memberLink(member.nodeId)} className={state === 'healthy' ? rows.well : undefined}>
+              <Link href={memberLink(member.nodeId)}>
                 <Shape state={state} label={label} />
                 <b>{member.nodeId}</b>
-                <span className={rows.why}>
-                  {state === 'healthy' ? 'Healthy' : `${asSentence(label)} ${briefly(member, nowUnixMs)}`}
-                </span>
-                <span className={rows.count}>{member.zone === 'default' ? '' : member.zone}</span>
+                <span className={rows.quiet}>{member.zone === 'default' ? '' : member.zone}</span>
+                {state !== 'healthy' && (
+                  <span className={rows.reason}>{`${asSentence(label)} ${briefly(member, nowUnixMs)}`}</span>
+                )}
               </Link>
             </li>
           );

@@ -12,6 +12,7 @@ import {
 } from '@muster/explain';
 import { isOwnMember, isStopped, servicesOf } from '@muster/membership';
 import type { Member } from '../../live/brief-message.js';
+import { withStateLabels } from '../member/state-labels.js';
 
 /** Undefined stands for a service that is named somewhere, and has no member. */
 export function serviceStatusOf(service: ShownService | undefined): readonly [shape: State, label: string] {
@@ -24,6 +25,13 @@ export function serviceStatusOf(service: ShownService | undefined): readonly [sh
   return service.state === 'down' ? ['down', 'down'] : ['degraded', formatServiceState(service.state)];
 }
 
+/** How many members take requests, and how many should. A member that is leaving may be the last to take them. */
+export const takingOf = ({
+  servingCount,
+  takingCount = servingCount,
+  expectedCount,
+}: ShownService): [number, number] => [takingCount, Math.max(takingCount, expectedCount)];
+
 /** The services of these members, with reasons that hold no figure that has aged. */
 export function shownServicesOf(
   members: readonly Member[],
@@ -33,11 +41,11 @@ export function shownServicesOf(
   return withProblems(servicesOf(members, brakes, { hasFigures: false }), problems, members);
 }
 
-/** Says why a service is in its state. Empty if that would only repeat the title of a problem, which follows. */
+/** Says why a service is in its state. Empty if it is well, or if an open problem follows that says so. */
 export function leadOf(service: ShownService | undefined, problems: readonly Problem[]): string {
   if (service === undefined) return 'No member of the cluster has this service name.';
-  const { reason } = service;
-  if (problems.some(({ title }) => title === reason)) return '';
+  const [reason, { state }] = [withStateLabels(service.reason), service];
+  if (problems.length > 0 || state === 'serving') return '';
   // A reason may begin with a name, which keeps its case.
   const [firstWord = ''] = reason.split(/[\s,:]/, 1);
   return [service.name, ...service.faultyNodeIds].includes(firstWord) ? withStop(reason) : asSentence(reason);

@@ -42,10 +42,10 @@ export function ReadRow({ read }: { readonly read: ServiceRead }): ReactNode {
   );
 }
 
-export const CallsNote = ({ of, children }: { readonly of: Topology; readonly children?: ReactNode }): ReactNode => (
+export const CallsNote = ({ of }: { readonly of: Topology }): ReactNode => (
   <p className={styles.note}>
     Requests are those through {of.servedBy} in the last hour. Calls are counted by agents; any other program can
-    declare its own with the tag <code>calls</code>. {children}
+    declare its own with the tag <code>calls</code>.
   </p>
 );
 

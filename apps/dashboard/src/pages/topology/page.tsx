@@ -3,32 +3,30 @@ import type { CallTarget, Problem, Topology } from '@muster/contracts';
 import { formatCount } from '@muster/explain';
 import { listTakenNames } from '@muster/membership';
 import { type ReactNode, useMemo, useState } from 'react';
+import { Link } from 'wouter';
 import { ownDependenciesOf } from '../../data/external-hosts.js';
 import { useIsKnown, useMembers } from '../../data/hooks.js';
 import { useProblems, useTopology } from '../../data/sources.js';
 import { Button } from '../../parts/button.js';
 import { Page, Section } from '../../parts/page.js';
-import { useMedia } from '../../parts/use-media.js';
+import { Shape } from '../../parts/shape.js';
+import { NARROW, useMedia } from '../../parts/use-media.js';
 import { calledByRows, callerRows, callsRows } from '../service/observed.js';
 import ties from '../service/page.module.css';
 import { foldedOf, shownServicesOf } from '../service/status.js';
 import { CallRow, CallsNote, ReadRow, ReadsNote } from '../service/ties.js';
 import { type Box, dependencyBox, graphOf } from './graph.js';
-import { layoutOf } from './layout.js';
+import { ACROSS, DOWN, layoutOf } from './layout.js';
 import styles from './page.module.css';
 import { BoxLink, Picture } from './picture.js';
 
-/** With more lines, or a greater width in pixels, only the list is shown. */
+/** With more lines, only the list is shown. */
 const LINES_MAX = 60;
-const WIDTH_MAX = 1600;
+const TROUBLED_MAX = 6;
 
 export function TopologyPage(): ReactNode {
   const [isKnown, topology, problems] = [useIsKnown(), useTopology(), useProblems()?.problems];
-  return isKnown && topology && problems ? (
-    <Known {...{ topology, problems }} />
-  ) : (
-    <Page title="Topology" headline="Topology" />
-  );
+  return isKnown && topology && problems ? <Known {...{ topology, problems }} /> : <Page title="Topology" />;
 }
 
 function Known({
@@ -40,61 +38,82 @@ function Known({
 }): ReactNode {
   const members = useMembers();
   const [isUnfolded, setIsUnfolded] = useState(false);
+  const flow = useMedia(NARROW) ? DOWN : ACROSS;
   const { folded, graph, layout } = useMemo(() => {
     const own = foldedOf(members, problems);
     const services = shownServicesOf(members, problems);
     const shown = graphOf(topology, services, isUnfolded ? [] : own, problems, listTakenNames(members));
     const lines = shown.lines.length > LINES_MAX ? [] : shown.lines;
-    return { folded: own, graph: shown, layout: layoutOf(lines, (id) => shown.boxes.get(id)?.kind === 'topic') };
-  }, [members, problems, topology, isUnfolded]);
-  // The picture shrinks by a fifth at most.
-  const hasRoom = useMedia(`(min-width: ${Math.round(layout.width * 0.8) + 64}px)`);
-  const isDrawn = hasRoom && layout.lines.length > 0 && layout.width <= WIDTH_MAX;
+    return { folded: own, graph: shown, layout: layoutOf(lines, (id) => shown.boxes.get(id)?.kind === 'topic', flow) };
+  }, [members, problems, topology, isUnfolded, flow]);
+
   const services = [...graph.boxes.values()].filter(({ kind }) => kind === 'service');
-  const troubled = services.filter(({ shape }) => shape === 'down' || shape === 'degraded').length;
+  const troubled = [...graph.boxes].filter(([, { shape }]) => shape === 'down' || shape === 'degraded');
+  const worstFirst = troubled.toSorted(([, a], [, b]) => Number(b.shape === 'down') - Number(a.shape === 'down'));
+  const worst = worstFirst[0]?.[1].shape;
   const strays = topology.reads.filter(({ service }) => service === null);
   return (
     <Page
       title="Topology"
-      headline={`${formatCount(services.length, 'service')}.`}
-      rest={troubled === 0 ? '' : `${formatCount(troubled, 'has', 'have')} problems.`}
-      lead="Who calls whom and who reads which topic, as far as Muster sees it."
-      actions={
-        folded.length === 0 ? undefined : (
-          <Button onClick={() => setIsUnfolded(!isUnfolded)}>{isUnfolded ? 'Hide' : 'Show'} Muster’s own</Button>
-        )
+      status={worst ? [worst, `${troubled.length} in trouble`] : ['healthy', formatCount(services.length, 'service')]}
+      about={
+        <>
+          <p>
+            Who calls whom and who reads which topic, as far as Muster sees it. It does not see who writes to a topic.
+          </p>
+          <CallsNote of={topology} />
+        </>
       }
     >
-      <div className={styles.body}>
-        <div>
-          {isDrawn ? <Picture graph={graph} layout={layout} /> : null}
-          <CallsNote of={topology}>
-            Muster sees who reads a topic, but not who writes to it.{' '}
-            {isDrawn || graph.lines.length === 0 ? '' : 'The picture does not fit here; the list says the same.'}
-          </CallsNote>
-          <ReadsNote of={topology} />
-        </div>
-        <Dependencies of={ownDependenciesOf(topology)} />
-        <Section title="By service">
-          <ul className={styles.list}>
-            {services.map((box) => (
-              <Entry key={box.name} box={box} topology={topology} />
+      {worst && <InTrouble of={worstFirst} />}
+      {layout.lines.length > 0 && (
+        <Section title="Picture" isQuiet>
+          <Picture graph={graph} layout={layout} />
+        </Section>
+      )}
+      {graph.lines.length > LINES_MAX && <p className={ties.none}>There are too many lines for a picture.</p>}
+      <ReadsNote of={topology} />
+      <Dependencies of={ownDependenciesOf(topology)} />
+      <Section
+        title="By service"
+        more={
+          folded.length > 0 && (
+            <Button onClick={() => setIsUnfolded(!isUnfolded)}>{isUnfolded ? 'Hide' : 'Show'} Muster’s own</Button>
+          )
+        }
+      >
+        <ul className={styles.list}>
+          {services.map((box) => (
+            <Entry key={box.name} box={box} topology={topology} />
+          ))}
+        </ul>
+      </Section>
+      {strays.length === 0 ? null : (
+        <Section title="Groups without a known member">
+          <ul className={ties.ties}>
+            {strays.map((read, at) => (
+              <ReadRow key={at} read={read} />
             ))}
           </ul>
         </Section>
-        {strays.length === 0 ? null : (
-          <Section title="Groups without a known member">
-            <ul className={ties.ties}>
-              {strays.map((read, at) => (
-                <ReadRow key={at} read={read} />
-              ))}
-            </ul>
-          </Section>
-        )}
-      </div>
+      )}
     </Page>
   );
 }
+
+/** The answer comes before the picture, which may reach beyond a phone's screen. */
+const InTrouble = ({ of }: { readonly of: readonly (readonly [id: string, box: Box])[] }): ReactNode => (
+  <ul className={styles.trouble} aria-label="In trouble">
+    {of.slice(0, TROUBLED_MAX).map(([id, { name, href, shape }]) => (
+      <li key={id}>
+        <Link href={href}>
+          {shape && <Shape state={shape} label={shape} />} {name}
+        </Link>
+      </li>
+    ))}
+    {of.length > TROUBLED_MAX && <li>and {of.length - TROUBLED_MAX} more</li>}
+  </ul>
+);
 
 const Dependencies = ({ of }: { readonly of: readonly CallTarget[] }): ReactNode =>
   of.length === 0 ? null : (

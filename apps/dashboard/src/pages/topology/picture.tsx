@@ -4,7 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import { Shape } from '../../parts/shape.js';
 import type { Box, Graph, Line } from './graph.js';
-import { BOX, type Layout } from './layout.js';
+import type { Layout } from './layout.js';
 import styles from './page.module.css';
 
 const LEGEND: readonly (readonly [Line['kind'], string])[] = [
@@ -14,54 +14,68 @@ const LEGEND: readonly (readonly [Line['kind'], string])[] = [
   ['read', 'records from a topic, which shows the state of its worst group'],
 ];
 
+/** A picture that would have to shrink further scrolls instead. */
+const SCALE_MIN = 0.85;
+
+const ARROWS = ['arrow', 'failing-arrow'].map((id) => (
+  <marker
+    key={id}
+    id={id}
+    markerUnits="userSpaceOnUse"
+    viewBox="0 0 8 8"
+    refX="8"
+    refY="4"
+    markerWidth="9"
+    markerHeight="9"
+    orient="auto-start-reverse"
+  >
+    <path d="M0 0 8 4 0 8z" />
+  </marker>
+));
+
 export function Picture({ graph, layout }: { readonly graph: Graph; readonly layout: Layout<Line> }): ReactNode {
   const [pointed, setPointed] = useState<string | null>(null);
   const { width, height, places, lines } = layout;
   const apartCount = graph.boxes.size - places.size;
   return (
     <figure className={styles.picture}>
-      <svg width={width} height={height} viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Calls and topics">
-        {['arrow', 'failing-arrow'].map((id) => (
-          <marker
-            key={id}
-            id={id}
-            markerUnits="userSpaceOnUse"
-            viewBox="0 0 8 8"
-            refX="8"
-            refY="4"
-            markerWidth="9"
-            markerHeight="9"
-            orient="auto-start-reverse"
-          >
-            <path d="M0 0 8 4 0 8z" />
-          </marker>
-        ))}
-        {lines.map(({ edge: { from, to, kind }, path, isBack }) => (
-          <path
-            key={`${from}>${to}`}
-            d={path}
-            className={styles[kind]}
-            opacity={pointed === null || pointed === from || pointed === to ? 1 : 0.15}
-            {...{
-              [isBack || kind === 'read' ? 'markerStart' : 'markerEnd']:
-                kind === 'failing' ? 'url(#failing-arrow)' : 'url(#arrow)',
-            }}
-          />
-        ))}
-        {[...places].map(([id, place]) => (
-          <foreignObject
-            key={id}
-            {...place}
-            {...BOX}
-            onMouseEnter={() => setPointed(id)}
-            onMouseLeave={() => setPointed(null)}
-            onFocus={() => setPointed(id)}
-            onBlur={() => setPointed(null)}
-          >
-            <BoxLink {...graph.boxes.get(id)!} />
-          </foreignObject>
-        ))}
-      </svg>
+      <div>
+        <svg
+          width={width}
+          height={height}
+          viewBox={`0 0 ${width} ${height}`}
+          style={{ minWidth: SCALE_MIN * width }}
+          role="group"
+          aria-label="Calls and topics"
+        >
+          {ARROWS}
+          {lines.map(({ edge: { from, to, kind }, path, isBack }) => (
+            <path
+              key={`${from}>${to}`}
+              d={path}
+              className={styles[kind]}
+              opacity={pointed === null || pointed === from || pointed === to ? 1 : 0.15}
+              {...{
+                [isBack || kind === 'read' ? 'markerStart' : 'markerEnd']:
+                  kind === 'failing' ? 'url(#failing-arrow)' : 'url(#arrow)',
+              }}
+            />
+          ))}
+          {[...places].map(([id, place]) => (
+            <foreignObject
+              key={id}
+              {...place}
+              {...layout.box}
+              onMouseEnter={() => setPointed(id)}
+              onMouseLeave={() => setPointed(null)}
+              onFocus={() => setPointed(id)}
+              onBlur={() => setPointed(null)}
+            >
+              <BoxLink {...graph.boxes.get(id)!} />
+            </foreignObject>
+          ))}
+        </svg>
+      </div>
       <figcaption>
         {LEGEND.filter(([kind]) => graph.lines.some((line) => line.kind === kind)).map(([kind, label]) => (
           <span key={kind}>

@@ -11,7 +11,7 @@ import { formatClock, formatDay, formatDayAndMinute, formatMinute, isToday } fro
 import { TrendPlot } from '../trend-plot.js';
 import { firstStepOf, type Plot } from '../trend-plots.js';
 import styles from '../trends.module.css';
-import { hasExpired, hasFigures, leadPlotsOf, performanceMarksOf } from './plots.js';
+import { callerPlotsOf, hasExpired, hasFigures, leadPlotsOf, performanceMarksOf } from './plots.js';
 
 interface ChartsProps {
   readonly of: Performance;
@@ -44,7 +44,7 @@ export function Charts({
     <div className={styles.plots}>
       {plots.map((plot) => (
         <TrendPlot
-          key={plot.kind}
+          key={plot.title}
           {...{ plot, marks, first, last, timeOf, cursor, isLead, hidesFigures, formatTime }}
           lateSteps={1 + Math.ceil(45_000 / stepMs)}
           onCursor={(step) => setCursorUnixMs(step === null ? null : timeOf(step))}
@@ -62,24 +62,41 @@ export function useProblemPerformance({ key, openedAtUnixMs }: Problem): Perform
   return value && hasFigures(value) ? value : undefined;
 }
 
+/** A member that has crashed reports nothing, so the harm shows only in the figures of those that call it. */
+function useCallerPlot({ fromUnixMs, untilUnixMs, stepMs, key }: Performance, problem: Problem): Plot[] {
+  const { affected = [], downCount, closedAtUnixMs } = problem;
+  const callers = affected.filter((party) => party.key.startsWith('service/') && party.key !== key);
+  const caller =
+    downCount === undefined
+      ? undefined
+      : (callers.find(({ severity }) => severity === 'critical') ??
+        callers.find(({ severity }) => severity) ??
+        callers[0]);
+  const query = new URLSearchParams({
+    key: caller?.key ?? '',
+    minutes: String(Math.min(1440, Math.ceil((untilUnixMs - fromUnixMs) / 60_000))),
+    ...(closedAtUnixMs !== undefined && { until: String(untilUnixMs) }),
+  });
+  const options = { subject: 'the charts', everyMs: 10_000, absentAt: NO_SUCH_ROUTE, series: `caller ${caller?.key}` };
+  const { value } = useRead<Performance>(caller ? `/cluster/performance?${query}` : null, options);
+  return value === undefined ? [] : callerPlotsOf(value, { fromUnixMs, untilUnixMs, stepMs });
+}
+
 export function ProblemCharts({ of, problem }: { readonly of: Performance; readonly problem: Problem }): ReactNode {
   const { key, name, total, fromUnixMs, untilUnixMs } = of;
   const isOpen = problem.closedAtUnixMs === undefined;
   const range = isOpen
     ? ''
     : `?minutes=${Math.min(1440, Math.ceil((untilUnixMs - fromUnixMs) / 60_000))}&until=${untilUnixMs}`;
-  const plots = leadPlotsOf(of, problem);
+  const plots = [...useCallerPlot(of, problem), ...leadPlotsOf(of, problem)];
   const first = Math.max(0, firstStepOf(plots, performanceMarksOf(of, [problem]), of.lines.p50Ms.length));
   const subject = total.name === name ? name : `${name}: ${total.name}`;
-  const startUnixMs = fromUnixMs + first * of.stepMs;
-  const start = formatDayAndMinute(startUnixMs);
-  const end = (formatDay(startUnixMs) === formatDay(untilUnixMs) ? formatMinute : formatDayAndMinute)(untilUnixMs);
   return (
     <Section
-      title={`${subject}, ${isOpen ? `since ${start}` : `${start} to ${end}`}`}
+      title={isOpen ? subject : `${subject}, ${formatDay(problem.openedAtUnixMs)}`}
       more={hasExpired(of, nowUnixMs()) ? undefined : <Link href={subjectLink(key, range)}>All charts</Link>}
     >
-      <Charts of={of} plots={plots} problems={[problem]} first={first} isLead hidesFigures={isOpen} />
+      <Charts of={of} plots={plots} problems={[problem]} first={first} isLead hidesFigures />
     </Section>
   );
 }

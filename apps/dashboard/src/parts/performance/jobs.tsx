@@ -4,58 +4,56 @@ import { formatShort } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { useEachSecond } from '../../data/hooks.js';
 import { Section } from '../page.js';
+import { type Column, Table, Toned } from '../table.js';
 import { Moment } from '../time.js';
-import styles from './performance.module.css';
-import { Head } from './rows.js';
 
 const TITLE = 'Scheduled jobs';
 
+const COLUMNS: readonly Column<JobStatus>[] = [
+  { name: TITLE, sortBy: ({ name }) => name, cell: (job) => <Name {...job} /> },
+  { name: 'Last result', sortBy: ({ ended }) => ended?.atUnixMs, cell: (job) => <LastResult {...job} /> },
+  { name: 'Next run', sortBy: ({ expectedAtUnixMs }) => expectedAtUnixMs, cell: (job) => <NextRun {...job} /> },
+];
+
 export const Jobs = ({ jobs }: { readonly jobs: readonly JobStatus[] }): ReactNode => (
   <Section title={TITLE} isQuiet>
-    <table className={`${styles.table} ${styles.jobs}`}>
-      <Head names={[TITLE, 'Last result', 'Next run']} />
-      <tbody>
-        {jobs.map((job) => (
-          <tr key={job.name}>
-            <th scope="row">
-              {job.name.replace(/^job /, '')}
-              {job.isRunning && job.startedAtUnixMs !== undefined && (
-                <small>
-                  running since <Moment unixMs={job.startedAtUnixMs} />
-                </small>
-              )}
-            </th>
-            <LastResult {...job} />
-            <NextRun {...job} />
-          </tr>
-        ))}
-      </tbody>
-    </table>
+    <Table rows={jobs} columns={COLUMNS} keyOf={({ name }) => name} />
   </Section>
 );
 
+const Name = ({ name, isRunning, startedAtUnixMs }: JobStatus): ReactNode => (
+  <>
+    {name.replace(/^job /, '')}
+    {isRunning && startedAtUnixMs !== undefined && (
+      <small>
+        running since <Moment unixMs={startedAtUnixMs} />
+      </small>
+    )}
+  </>
+);
+
 function LastResult({ ended }: JobStatus): ReactNode {
-  if (ended === undefined) return <td className={styles.quiet}>none yet</td>;
+  if (ended === undefined) return 'none yet';
   return (
-    <td>
-      {ended.isFailed ? <span className={styles.failed}>failed</span> : 'succeeded'}
+    <>
+      {ended.isFailed ? <Toned tone="out">failed</Toned> : 'succeeded'}
       <small>
         <Moment unixMs={ended.atUnixMs} />, took {formatShort(ended.tookMs)}
       </small>
-    </td>
+    </>
   );
 }
 
 function NextRun({ expectedAtUnixMs, isMissed, isRunning, schedule }: JobStatus): ReactNode {
   const hasPassed = useEachSecond((nowUnixMs) => nowUnixMs > (expectedAtUnixMs ?? Infinity));
-  if (isRunning && hasPassed) return <td className={styles.quiet}>after this one</td>;
-  if (expectedAtUnixMs === undefined) return <td className={styles.quiet}>unknown</td>;
+  if (isRunning && hasPassed) return 'after this one';
+  if (expectedAtUnixMs === undefined) return 'unknown';
   const moment = <Moment unixMs={expectedAtUnixMs} />;
-  if (!isMissed) return <td>{schedule === 'learned' ? <>by {moment}</> : moment}</td>;
+  if (!isMissed) return schedule === 'learned' ? <>by {moment}</> : moment;
   return (
-    <td>
-      <span className={styles.slow}>missed</span>
+    <>
+      <Toned tone="doubt">missed</Toned>
       <small>was due {moment}</small>
-    </td>
+    </>
   );
 }

@@ -1,35 +1,29 @@
 /** The operations that take the most time, as a table. */
 import type { OperationRow } from '@muster/contracts';
-import { formatFailedShare, formatMs, formatOperationPlace, formatShare, formatWorkRate } from '@muster/explain';
+import { formatOperationPlace, formatShare } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Section } from '../page.js';
-import styles from './performance.module.css';
-import { Head } from './rows.js';
+import { type Column, Table, Toned } from '../table.js';
+import { durationTextOf, workColumnsOf } from './work-columns.js';
 
-export const Operations = ({
-  title,
-  rows,
-}: {
-  readonly title: string;
-  readonly rows: readonly OperationRow[];
-}): ReactNode => (
-  <Section title={title} isQuiet>
-    <table className={styles.table}>
-      <Head names={[title, 'Rate', 'Errors', 'Mean', 'Time share']} />
-      <tbody>
-        {rows.map((row) => (
-          <tr key={row.peer + row.name}>
-            <th scope="row">
-              <span className={row.waiting ? styles.slow : undefined}>{row.name}</span>
-              <small>{formatOperationPlace(row)}</small>
-            </th>
-            <td>{formatWorkRate(row.perSecond)}</td>
-            <td className={row.failed > 0 ? styles.failed : styles.quiet}>{formatFailedShare(row)}</td>
-            <td>{row.meanMs === null ? '–' : formatMs(row.meanMs)}</td>
-            <td>{formatShare(row.share)}</td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
+const COLUMNS: readonly Column<OperationRow>[] = [
+  {
+    name: 'Operations',
+    sortBy: ({ name }) => name,
+    cell: (row) => (
+      <>
+        <Toned tone={row.waiting ? 'doubt' : undefined}>{row.name}</Toned>
+        <small>{formatOperationPlace(row)}</small>
+      </>
+    ),
+  },
+  ...workColumnsOf((row: OperationRow) => row, 'Errors'),
+  { name: 'Mean', sortBy: ({ meanMs }) => meanMs, cell: ({ meanMs }) => durationTextOf(meanMs) },
+  { name: 'Time share', sortBy: ({ share }) => share, cell: ({ share }) => formatShare(share) },
+];
+
+export const Operations = ({ rows }: { readonly rows: readonly OperationRow[] }): ReactNode => (
+  <Section title="Operations" isQuiet>
+    <Table rows={rows} columns={COLUMNS} keyOf={({ peer, name }) => peer + name} shownMax={20} />
   </Section>
 );

@@ -1,6 +1,7 @@
 /** How a service or dependency has done. The address holds the time range and the charted row. */
-import type { Performance, Problem } from '@muster/contracts';
+import type { Performance, Problem, RolloutComparison } from '@muster/contracts';
 import {
+  formatMs,
   formatNames,
   formatSeconds,
   listUnsentOperations,
@@ -16,8 +17,11 @@ import { subjectLink } from '../../data/links.js';
 import { nowUnixMs } from '../../data/clock.js';
 import { useRead } from '../../data/reads.js';
 import { NO_SUCH_ROUTE } from '../../data/sources.js';
-import { Section } from '../page.js';
-import { Shape } from '../shape.js';
+import { Segments } from '../button.js';
+import { Figures } from '../figures.js';
+import { Disclosure, Section } from '../page.js';
+
+import { BarLegend, StackedBar } from '../stacked-bar.js';
 import { formatDayAndMinute, Moment } from '../time.js';
 import { Charts } from './charts.js';
 import { Jobs } from './jobs.js';
@@ -25,6 +29,8 @@ import { Operations } from './operations.js';
 import styles from './performance.module.css';
 import { coveredMinutesOf, hasExpired, hasFigures, performancePlotsOf } from './plots.js';
 import { Rows } from './rows.js';
+import { timePartsOf } from './time-parts.js';
+import { Totals } from './totals.js';
 
 const RANGES = [
   [2, '2 min'],
@@ -55,97 +61,116 @@ export function usePerformance(key: string | null, ownMinutes?: number): Perform
   }).value;
 }
 
-export function PerformanceSections({
-  of: value,
-  problems,
-}: {
-  readonly of: Performance | undefined;
-  readonly problems: readonly Problem[];
-}): ReactNode {
+export function RangeChoice(): ReactNode {
   const [[params], [path]] = [useSearchParams(), useLocation()];
-  if (value === undefined) return null;
-  const [row, minutes, isPast] = [params.get('row'), minutesIn(params), params.has('until')];
-  const withRow = (name: string): string => `${path}?${withParam(params, 'row', name)}`;
-  const covered = coveredMinutesOf(value, minutes);
-  const span = RANGES.find(([one]) => one === covered)?.[1] ?? formatSeconds(60_000 * covered);
-  const ranges = (
-    <nav className={styles.ranges} aria-label="Time range">
-      {RANGES.map(([one, name]) => (
+  return (
+    <Segments label="Time range">
+      {RANGES.map(([minutes, name]) => (
         <Link
-          key={one}
+          key={minutes}
           replace
-          href={`${path}?${withParam(only(params, 'address', 'row'), 'minutes', String(one))}`}
-          aria-current={one === minutes && !isPast}
+          href={`${path}?${withParam(only(params, 'address', 'row'), 'minutes', String(minutes))}`}
+          aria-current={minutes === minutesIn(params) && !params.has('until')}
         >
           {name}
         </Link>
       ))}
-    </nav>
-  );
-  return (
-    <>
-      <Section
-        title={isPast ? `${span} until ${formatDayAndMinute(value.untilUnixMs)}` : `The last ${span}`}
-        more={ranges}
-      >
-        {value.uncounted && <p className={styles.uncounted}>{value.uncounted}</p>}
-        {row === null ? null : (
-          <p className={styles.chosen}>
-            Only <b>{row}</b>. <Link href={withRow('')}>Show all</Link>
-          </p>
-        )}
-        {covered < minutes && covered >= 60 && <p className={styles.chosen}>Nothing older is recorded.</p>}
-        {hasFigures(value) || value.uncounted ? null : (
-          <p className={styles.quiet}>
-            {hasExpired(value, nowUnixMs())
-              ? 'Figures are kept for 24 hours, and this period is older.'
-              : 'No traffic was reported in this period.'}
-          </p>
-        )}
-        <Charts of={value} plots={performancePlotsOf(value)} problems={problems} />
-      </Section>
-      <Tables of={value} problems={problems} withRow={withRow} />
-    </>
+    </Segments>
   );
 }
 
-/** Unless a range was chosen, they begin with the open problem, so that earlier figures do not dilute it. */
-function Tables({
-  of,
-  problems,
-  withRow,
-}: {
+interface SectionsProps {
   readonly of: Performance;
   readonly problems: readonly Problem[];
-  readonly withRow: (name: string) => string;
-}): ReactNode {
-  const [params] = useSearchParams();
-  const range = only(params, 'minutes', 'until');
+  /** Further large figures. */
+  readonly children?: ReactNode;
+}
+
+/** Unless a range was chosen, figures and tables begin with the open problem, so that earlier work does not dilute it. */
+export function PerformanceSections({ of, problems, children }: SectionsProps): ReactNode {
+  const [[params], [path]] = [useSearchParams(), useLocation()];
+  const [row, range] = [params.get('row'), only(params, 'minutes', 'until')];
+  const withRow = (name: string): string => `${path}?${withParam(params, 'row', name)}`;
   const minutes = useEachSecond((nowUnixMs) => minutesOfInterest(problems, nowUnixMs));
   const recent = usePerformance(range.size === 0 && minutes < PERFORMANCE_MINUTES ? of.key : null, minutes);
-  const [{ rows, calls, operations }, span] = recent?.rows.length ? [recent, `, last ${minutes} min`] : [of, ''];
+  const isRecent = recent !== undefined && recent.rows.length > 0;
+  const { total, rows, calls, operations } = isRecent ? recent : of;
   // While a server is away no operation is sent, so the earlier ones are listed.
-  const source = recent?.rows.length && recent.operations ? recent : of;
-  const listed = source.operations;
-  const unsent = listUnsentOperations([...source.rows, ...source.calls], listed ?? []);
+  const source = isRecent && recent.operations ? recent : of;
+  const unsent = listUnsentOperations([...source.rows, ...source.calls], source.operations ?? []);
   return (
     <>
+      {row !== null && (
+        <p className={styles.chosen}>
+          Only <b>{row}</b>. <Link href={withRow('')}>Show all</Link>
+        </p>
+      )}
+      <Gaps of={of} minutes={minutesIn(params)} />
+      {(hasFigures(of) || children) && (
+        <Figures>
+          {hasFigures(of) && <Totals total={total} lines={of.lines} period={isRecent ? `last ${minutes} min` : ''} />}
+          {children}
+        </Figures>
+      )}
       <Rows
-        title={(of.key.startsWith('service/') ? 'Routes, handlers and jobs' : 'Callers') + span}
+        title={of.key.startsWith('service/') ? 'Routes' : 'Callers'}
         rows={rows}
         hrefOf={({ name }) => withRow(name)}
-        chosen={params.get('row')}
+        chosen={row}
         operations={operations}
       />
+      {of.lastRollout?.worse.length ? <Rollout of={of.lastRollout} /> : null}
       {of.jobs && <Jobs jobs={of.jobs} />}
+      <Plots of={of} problems={problems} />
+      <TimeSpent total={total} />
       <Rows
-        title={`Its calls${span}`}
+        title="Calls"
         rows={calls}
         operations={operations}
         hrefOf={({ key }) => key && subjectLink(key, String(range))}
       />
-      {listed && <Operations title={`Operations${operations ? span : ''}`} rows={[...unsent, ...listed]} />}
+      {source.operations && <Operations rows={[...unsent, ...source.operations]} />}
     </>
+  );
+}
+
+/** Says what the figures lack, or why there are none. */
+function Gaps({ of, minutes }: Pick<SectionsProps, 'of'> & { readonly minutes: number }): ReactNode {
+  const covered = coveredMinutesOf(of, minutes);
+  const absence = hasExpired(of, nowUnixMs())
+    ? 'Figures are kept for 24 hours, and this period is older.'
+    : 'No traffic was reported in this period.';
+  return (
+    <>
+      {of.uncounted && <p className={styles.uncounted}>{of.uncounted}</p>}
+      {covered < minutes && covered >= 60 && <p className={styles.quiet}>Nothing older is recorded.</p>}
+      {hasFigures(of) || of.uncounted ? null : <p className={styles.quiet}>{absence}</p>}
+    </>
+  );
+}
+
+function Plots({ of, problems }: SectionsProps): ReactNode {
+  const [params] = useSearchParams();
+  const covered = coveredMinutesOf(of, minutesIn(params));
+  const span = RANGES.find(([minutes]) => minutes === covered)?.[1] ?? formatSeconds(60_000 * covered);
+  return (
+    hasFigures(of) && (
+      <Section title={params.has('until') ? `${span} until ${formatDayAndMinute(of.untilUnixMs)}` : `Last ${span}`}>
+        <Charts of={of} plots={performancePlotsOf(of)} problems={problems} />
+      </Section>
+    )
+  );
+}
+
+function TimeSpent({ total }: Pick<Performance, 'total'>): ReactNode {
+  const parts = timePartsOf(total);
+  return (
+    parts.length > 0 && (
+      <Section title="Where the time goes" more={`${formatMs(total.meanMs ?? 0)} on average`}>
+        <StackedBar parts={parts} />
+        <BarLegend parts={parts} />
+      </Section>
+    )
   );
 }
 
@@ -158,31 +183,13 @@ export function PerformanceNotes({
   readonly children: ReactNode;
 }): ReactNode {
   const { lastRollout: rollout, errors = [], unobserved = [] } = of ?? {};
-  const [verdict, ...details] = rollout ? rolloutSentencesOf(rollout) : [];
   return (
     <>
-      {rollout ? (
-        <Section
-          title="Latest rollout"
-          isFirst
-          more={
-            <span className={styles.quiet}>
-              <Shape state="joining" /> <Moment unixMs={rollout.atUnixMs} />
-            </span>
-          }
-        >
-          <ul className={styles.list}>
-            <li className={details.length > 0 ? styles.slow : undefined}>{verdict}</li>
-            {details.map((text) => (
-              <li key={text}>{text}</li>
-            ))}
-          </ul>
-        </Section>
-      ) : null}
+      {rollout?.worse.length === 0 && <Rollout of={rollout} />}
       {children}
       {errors.length === 0 ? null : <Errors of={errors} />}
       {unobserved.length === 0 ? null : (
-        <Section title="Not observed">
+        <Disclosure title="Not observed">
           <ul className={styles.list}>
             {unobserved.map((text) => (
               <li key={text}>
@@ -190,9 +197,24 @@ export function PerformanceNotes({
               </li>
             ))}
           </ul>
-        </Section>
+        </Disclosure>
       )}
     </>
+  );
+}
+
+/** One that has made a route worse belongs at the top of the page, and any other among the notes. */
+function Rollout({ of }: { readonly of: RolloutComparison }): ReactNode {
+  const [verdict, ...details] = rolloutSentencesOf(of);
+  return (
+    <Section title="Latest rollout" more={<Moment unixMs={of.atUnixMs} />}>
+      <ul className={styles.list}>
+        <li className={details.length > 0 ? styles.slow : undefined}>{verdict}</li>
+        {details.map((text) => (
+          <li key={text}>{text}</li>
+        ))}
+      </ul>
+    </Section>
   );
 }
 

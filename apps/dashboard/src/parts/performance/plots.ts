@@ -47,9 +47,9 @@ export function performancePlotsOf(answer: Performance): Plot[] {
     ...waitingPlotsOf(answer),
     // The percentiles of calls arrive up to a minute late, and their mean at once.
     isOfCalls(answer)
-      ? { kind: 'mean', title: 'Response time, mean', values: lines.meanMs, isLog, ...time }
-      : duration('latency', 'Response time, median', 'p50Ms'),
-    duration('tail', 'Response time, p95', 'p95Ms'),
+      ? { kind: 'mean', title: 'Mean time', values: lines.meanMs, isLog, ...time }
+      : duration('latency', 'Median time', 'p50Ms'),
+    duration('tail', 'p95 time', 'p95Ms'),
     {
       kind: 'rate',
       title: 'Rate',
@@ -82,7 +82,7 @@ export function performancePlotsOf(answer: Performance): Plot[] {
     ...statusPlotsOf(answer),
     {
       kind: 'parts',
-      title: 'Mean response time, by part',
+      title: 'Mean time, by part',
       values: total.parts.length > 0 ? lines.meanMs : [],
       ...time,
       layers,
@@ -140,6 +140,26 @@ export function leadPlotsOf(
     ...all('rate'),
   ];
   return [...new Set(chosen)].slice(0, 2);
+}
+
+/** The failures of a caller, on the steps of another chart. Empty if it had none. */
+export function callerPlotsOf(
+  caller: Performance,
+  { fromUnixMs, untilUnixMs, stepMs }: Pick<Performance, 'fromUnixMs' | 'untilUnixMs' | 'stepMs'>,
+): Plot[] {
+  const values = Array.from(
+    { length: Math.ceil((untilUnixMs - fromUnixMs) / stepMs) },
+    (_, step) =>
+      caller.lines.failedShare[Math.floor((fromUnixMs + step * stepMs - caller.fromUnixMs) / caller.stepMs)] ?? null,
+  );
+  const plot: Plot = {
+    kind: 'failed',
+    title: `Failures of ${caller.name}`,
+    values,
+    format: formatPercent,
+    topMin: 0.05,
+  };
+  return values.some(Boolean) ? [plot] : [];
 }
 
 /** From that step on, it reaches twice its earlier median, and more than noise. */

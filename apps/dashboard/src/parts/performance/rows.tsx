@@ -1,20 +1,13 @@
-/** Routes, callers or targets as a table, the worst first. */
+/** Routes, callers or targets as a table: those in trouble first, then those that take the most time. */
 import type { OperationRow, PerformanceRow } from '@muster/contracts';
-import {
-  formatFailedShare,
-  formatMs,
-  formatOperationErrors,
-  formatStatuses,
-  formatTimeParts,
-  formatWorkRate,
-} from '@muster/explain';
-import { Fragment, type ReactNode, useState } from 'react';
+import { formatMs, formatOperationErrors, formatStatuses } from '@muster/explain';
+import { Fragment, type ReactNode } from 'react';
 import { Link } from 'wouter';
-import { Button } from '../button.js';
 import { Section } from '../page.js';
-import styles from './performance.module.css';
-
-const SHOWN_MAX = 10;
+import { BarLegend, StackedBar } from '../stacked-bar.js';
+import { type Column, Table, Toned } from '../table.js';
+import { inOrderOfWeight, legendOf, timePartsOf } from './time-parts.js';
+import { durationTextOf, workColumnsOf } from './work-columns.js';
 
 interface RowsProps {
   readonly title: string;
@@ -24,92 +17,93 @@ interface RowsProps {
   readonly operations: readonly OperationRow[] | undefined;
 }
 
-export const Head = ({ names }: { readonly names: readonly string[] }): ReactNode => (
-  <thead>
-    <tr>
-      {names.map((name) => (
-        <th key={name} scope="col">
-          {name}
-        </th>
-      ))}
-    </tr>
-  </thead>
-);
+type Percentile = 'p50Ms' | 'p95Ms';
+
+/** The usual duration, if the row takes much longer now. */
+export function exceededUsualOf(row: PerformanceRow, field: Percentile): number | undefined {
+  const usualMs = row.usual?.[field];
+  return row.isSlow && usualMs !== undefined && (row[field] ?? 0) >= 2 * usualMs ? usualMs : undefined;
+}
+
+const durationColumnOf = (name: string, field: Percentile): Column<PerformanceRow> => ({
+  name,
+  sortBy: (row) => row[field],
+  cell: (row) => {
+    const usualMs = exceededUsualOf(row, field);
+    return (
+      <Toned tone={usualMs === undefined ? undefined : 'doubt'}>
+        {durationTextOf(row[field])}
+        {usualMs !== undefined && <small>usually {formatMs(usualMs)}</small>}
+      </Toned>
+    );
+  },
+});
+
+const FIGURES = [
+  ...workColumnsOf((row: PerformanceRow) => row),
+  durationColumnOf('Median', 'p50Ms'),
+  durationColumnOf('p95', 'p95Ms'),
+];
+const totalMsOf = ({ count, meanMs }: PerformanceRow): number => count * (meanMs ?? 0);
+/** The bar of a row that takes hardly any time stays visible. */
+const LENGTH_MIN = 0.04;
+
+/** The length of a bar is the time that the row takes in all, compared with the longest. */
+function timeColumnOf(rows: readonly PerformanceRow[]): Column<PerformanceRow> {
+  const longestMs = Math.max(1, ...rows.map(totalMsOf));
+  return {
+    name: 'Time',
+    kind: 'bar',
+    sortBy: totalMsOf,
+    cell: (row) => <StackedBar parts={timePartsOf(row)} length={Math.max(LENGTH_MIN, totalMsOf(row) / longestMs)} />,
+  };
+}
 
 export function Rows({ title, rows, hrefOf, chosen, operations }: RowsProps): ReactNode {
-  const [isWhole, setIsWhole] = useState(false);
   if (rows.length === 0) return null;
+  const legend = legendOf(rows);
+  const first: Column<PerformanceRow> = {
+    name: title,
+    sortBy: ({ name }) => name,
+    cell: (row) => <Name row={row} href={hrefOf(row)} note={formatOperationErrors(row, operations)} />,
+  };
   return (
     <Section title={title} isQuiet>
-      <table className={styles.table}>
-        <Head names={[title, 'Rate', 'Failed', 'Median', 'p95']} />
-        <tbody>
-          {(isWhole ? rows : rows.slice(0, SHOWN_MAX)).map((row) => (
-            <Row
-              key={row.name}
-              row={row}
-              href={hrefOf(row)}
-              isChosen={row.name === chosen}
-              note={formatOperationErrors(row, operations)}
-            />
-          ))}
-        </tbody>
-      </table>
-      {rows.length <= SHOWN_MAX ? null : (
-        <p className={styles.more}>
-          <Button kind="plain" aria-expanded={isWhole} onClick={() => setIsWhole(!isWhole)}>
-            {isWhole ? 'Show fewer' : `Show all ${rows.length}`}
-          </Button>
-        </p>
-      )}
+      <Table
+        rows={inOrderOfWeight(rows)}
+        columns={[first, ...FIGURES, ...(legend.length > 0 ? [timeColumnOf(rows)] : [])]}
+        keyOf={({ name }) => name}
+        current={chosen}
+      />
+      {legend.length > 0 && <BarLegend parts={legend} />}
     </Section>
   );
 }
 
-function Row({
-  row,
-  href,
-  isChosen,
-  note,
-}: {
+interface NameProps {
   readonly row: PerformanceRow;
   readonly href: string | undefined;
-  readonly isChosen: boolean;
   readonly note: string;
-}): ReactNode {
-  const { name, usual, isSlow, failed, isExternal, waiting } = row;
-  return (
-    <tr aria-current={isChosen || undefined}>
-      <th scope="row">
-        {href === undefined ? (
-          name
-        ) : (
-          <Link href={href} onClick={() => scrollTo(0, 0)}>
-            {name.split(/(?=\/)/).map((part, at) => (
-              <Fragment key={at}>
-                {at > 2 && <wbr />}
-                {part}
-              </Fragment>
-            ))}
-          </Link>
-        )}
-        <small>{formatTimeParts(row)}</small>
-        <small>{formatStatuses(row)}</small>
-        {note !== '' && <small className={styles.failed}>{note}</small>}
-        {waiting && <small>up to {waiting} waiting at once</small>}
-      </th>
-      <td>{formatWorkRate(row.perSecond)}</td>
-      <td className={failed > 0 && !isExternal ? styles.failed : styles.quiet}>{formatFailedShare(row)}</td>
-      {(['p50Ms', 'p95Ms'] as const).map((field) => {
-        const [ms, usualMs = Infinity] = [row[field], usual?.[field]];
-        const isLonger = isSlow && (ms ?? 0) >= 2 * usualMs;
-        return (
-          <td key={field} className={isLonger ? styles.slow : undefined}>
-            {ms === null ? '–' : formatMs(ms)}
-            {isLonger ? <small>usually {formatMs(usualMs)}</small> : null}
-          </td>
-        );
-      })}
-    </tr>
-  );
 }
+
+const Name = ({ row, href, note }: NameProps): ReactNode => (
+  <>
+    {href === undefined ? (
+      row.name
+    ) : (
+      <Link href={href} onClick={() => scrollTo(0, 0)}>
+        {row.name.split(/(?=\/)/).map((part, at) => (
+          <Fragment key={at}>
+            {at > 2 && <wbr />}
+            {part}
+          </Fragment>
+        ))}
+      </Link>
+    )}
+    <small>{formatStatuses(row)}</small>
+    <small>
+      <Toned tone="out">{note}</Toned>
+    </small>
+    {row.waiting ? <small>up to {row.waiting} waiting at once</small> : null}
+  </>
+);

@@ -49,11 +49,12 @@ export function SilenceActions({ of, all }: ActionsProps): ReactNode {
     buttons.current?.focus();
   }
   return (
-    <>
+    <div>
       <div className={styles.buttons} ref={buttons} tabIndex={-1}>
         {of.map((one) => (
           <Button
             key={one.kind}
+            kind={one.kind === 'acknowledged' && !one.problem?.acknowledged ? 'main' : 'usual'}
             disabled={lacksQuorum}
             aria-expanded={one === chosen}
             onClick={() => setKind(one === chosen ? null : one.kind)}
@@ -68,6 +69,6 @@ export function SilenceActions({ of, all }: ActionsProps): ReactNode {
       <p className={styles.consequences} aria-live="polite">
         {result && !chosen ? describeConsequences(result, all, formatZonedMinute) : ''}
       </p>
-    </>
+    </div>
   );
 }

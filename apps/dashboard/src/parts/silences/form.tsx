@@ -29,6 +29,8 @@ const TEXTS: Readonly<Record<Action['kind'], readonly [effect: string, submit: s
   muted: ['A mute hides every problem with this key, even an outage.', 'Mute'],
 };
 
+const NOT_BLANK = { required: true, pattern: String.raw`.*\S.*`, title: 'Give a reason in words.' };
+
 export interface FormProps {
   readonly of: Action;
   readonly receivers: readonly string[];
@@ -66,7 +68,7 @@ export function SilenceForm({ of: { kind, label, problem, subjectKey }, receiver
         label={kind === 'acknowledged' ? 'Note (optional)' : 'Reason'}
         name="reason"
         maxLength={256}
-        required={kind === 'expected' || kind === 'maintenance'}
+        {...((kind === 'expected' || kind === 'maintenance') && NOT_BLANK)}
       />
       {isAnonymous && <Field label="Your name (optional)" name="by" autoComplete="name" maxLength={64} />}
       <OutcomeLine of={result} />
