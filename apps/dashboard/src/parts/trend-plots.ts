@@ -80,7 +80,12 @@ export function plotsOf(trends: Trends, of: 'member' | 'service' | 'group'): Plo
   );
   add('latency', 'Peak latency', latencyMs, { format: formatLatency, topMin: 10 });
   if (requests === undefined || errorRate?.some(Boolean) === true)
-    add('errors', of === 'service' ? 'Errors that members report' : 'Errors that it reports', errorRate, share);
+    add('errors', of === 'service' ? 'Errors that members report' : 'Errors that it reports', errorRate, {
+      ...share,
+      // Work with an unknown outcome reports no error, so a zero does not mean that all went well.
+      format: (value) => (value === 0 ? 'none seen' : formatPercent(value)),
+      formatTop: formatPercent,
+    });
   for (const { group, lagRecords, lagSeconds } of groups.slice(0, 4)) {
     const records = {
       format: (count: number) => formatCount(count, 'record'),
