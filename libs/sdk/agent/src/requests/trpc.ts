@@ -111,7 +111,9 @@ export class TrpcAnswer {
       return [{ is: 'failed', shape: jsonIn(data) }];
     }
     const { statusCode } = exchange.response;
-    const endings = text === undefined ? undefined : readEndings(text, count, BATCH.test(exchange.url), statusCode);
+    // A list from tRPC is a batch even if the URL does not say so, because a middleware may have rewritten the URL.
+    const isBatch = BATCH.test(exchange.url) || (this.isMarked && text?.[0] === '[');
+    const endings = text === undefined ? undefined : readEndings(text, count, isBatch, statusCode);
     if (endings !== undefined) return endings;
     const { headers } = exchange.request;
     const isStreamed = headers['trpc-accept'] !== undefined || headers.accept === 'application/jsonl';
