@@ -12,6 +12,7 @@ export { type ErrorReader, type Failure, type Handled, isCallersFault, type MetE
 export { Histogram } from './figures/histogram.js';
 export { Histograms } from './figures/histograms.js';
 export { ResultWindow } from './figures/result-window.js';
+export { Sampler } from './figures/sampler.js';
 export { Statuses } from './figures/statuses.js';
 export { Totals } from './figures/totals.js';
 export { DESTINATION } from './limits.js';

@@ -93,6 +93,15 @@ export class CountedTarget {
     this.localResults?.add(nowMs, durationMs);
   }
 
+  /** Counts a successful call that is not in the sample. It teaches nothing about the usual duration, unless it is slow. */
+  addUnsampled(nowMs: number, durationMs: number): void {
+    if (durationMs >= this.slowFromMs) return this.add(nowMs, durationMs);
+    this.usedAtMs = this.answeredAtMs = nowMs;
+    this.durations?.addUnsampled(durationMs);
+    this.results.add(nowMs, durationMs);
+    this.localResults?.add(nowMs, durationMs);
+  }
+
   /** Counts a successful call whose duration says nothing about the server, such as a stream or a blocking read. */
   addUntimed(nowMs: number): void {
     this.usedAtMs = nowMs;

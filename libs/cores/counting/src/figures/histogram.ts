@@ -58,6 +58,8 @@ export class Histogram {
   private untimed = 0;
   /** The mean of the recent durations that were not slow. */
   private usualMs = 0;
+  /** The bucket of the latest quick success. */
+  private quickAt = 0;
   private uses: UseTotals[] | undefined;
   private served: RecentClients | undefined;
 
@@ -68,9 +70,22 @@ export class Histogram {
     this.count += 1;
     this.sumMs += Math.max(0, durationMs);
     if (hasFailed) this.failed += 1;
+    else if (durationMs < SLOW.leastMs) this.quickAt = at;
     this.isChanged = true;
     if (this.isSlow(durationMs)) this.slowCount += 1;
     else this.usualMs += (durationMs - this.usualMs) * Math.max(SLOW.weight, 1 / (this.count - this.slowCount));
+  }
+
+  /**
+   * Adds a success that is not in the sample. If it was quick, it goes into the bucket of the latest quick success. The
+   * count, the sum and the buckets of long durations stay exact.
+   */
+  addUnsampled(durationMs: number): void {
+    if (durationMs >= SLOW.leastMs) return this.add(durationMs);
+    this.counts[this.quickAt] = (this.counts[this.quickAt] ?? 0) + 1;
+    this.count += 1;
+    this.sumMs += Math.max(0, durationMs);
+    this.isChanged = true;
   }
 
   /** The calls of the work are added only with `areCallsKnown`, because an empty list would claim that it made none. */

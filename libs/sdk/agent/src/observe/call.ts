@@ -259,6 +259,7 @@ export class Call implements OpenCall, Outcome {
     else if (this.use !== undefined) this.noteSuccessOfWork(this.use);
     // While a server cuts bodies, a good head is not counted yet, or each cut call would also count as a success.
     if (this.isInBody && nowMs - target.cutBodyAtMs < TRAFFIC_WINDOW_MS) this.uncountedMs = durationMs;
+    else if (failure === undefined && !target.sampler.takes(nowMs)) target.addUnsampled(nowMs, durationMs);
     // A schema error does not count against the server, because the server did answer.
     else target.add(nowMs, durationMs, failure?.class === 'schema' ? undefined : failure);
   }

@@ -1,6 +1,6 @@
 /** Adds to the counted calls of one target what only this process sees: calls under way, sockets and pools. */
 import type { CallReport, CallStep } from '@muster/contracts';
-import { CountedTarget, type RouteOf } from '@muster/counting';
+import { CountedTarget, type RouteOf, Sampler } from '@muster/counting';
 import { responsiveMsAt } from '../runtime/stalls.js';
 import { Holders } from './holders.js';
 import { Pending } from './pending.js';
@@ -20,6 +20,8 @@ export class Target extends CountedTarget {
   readonly atProxy = new Pending();
   readonly silence = new Silence();
   readonly holders = new Holders();
+  /** Each target has its own sample, so that the calls to a quiet one are all timed beside a busy one. */
+  readonly sampler = new Sampler();
   /** Only a queue or pattern has a transport. */
   transport: Transport | undefined;
   /** The `HOST:PORT` of the forward proxy through which the target is called. */
