@@ -146,6 +146,8 @@ program
   .option('--calls', 'each member reports 50 routes and calls to five targets', false)
   .option('--kafka <brokers>', 'on real Kafka, with --calls and with heartbeats spread over the second', count)
   .option('--trials <names>', `instead, on Kafka: ${KAFKA_TRIALS.join(', ')}`, someOf(KAFKA_TRIALS))
+  .option('--coordinators <n>', 'in the trials that kill members; a small machine may fit only one', count, 3)
+  .option('--light', 'in those trials, members report no routes and beat in bunches, for a small machine', false)
   .option('--release <commit>', 'a past release that plays the trials too')
   .option('--compact', 'heartbeats in the compact format', false)
   .option('--json', 'machine-readable')

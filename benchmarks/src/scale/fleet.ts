@@ -37,6 +37,8 @@ export interface FleetSetup {
   readonly calls: boolean;
   /** The members belong to services of ten each, and not all to one. */
   readonly hasServices?: boolean;
+  /** The members beat in bunches from the start, even on Kafka. */
+  readonly isBunched?: boolean;
 }
 
 const INTERVAL_MS = 1000;
@@ -52,7 +54,7 @@ const BACK_OFF = { pauseMsMin: 5000, pauseMsMax: 5000 };
 const WELCOME_MS_MAX = 2000;
 const UPGRADE = `GET ${LANE_PATH} HTTP/1.1\r\nHost: fleet\r\nConnection: Upgrade\r\nUpgrade: ${LANE_PROTOCOL}\r\n\r\n`;
 
-const { from, count, busUrl, prefix, coordinators, checked, compact, calls, hasServices } = JSON.parse(
+const { from, count, busUrl, prefix, coordinators, checked, compact, calls, hasServices, isBunched } = JSON.parse(
   process.argv[2]!,
 ) as FleetSetup;
 const isOnKafka = prefix !== undefined;
@@ -165,7 +167,7 @@ process.on('SIGHUP', () => redialAll(0));
 await openLanes();
 const startedMs = performance.now();
 let turns = 0;
-let groups = isOnKafka ? GROUPS.oneByOne : GROUPS.bunched;
+let groups = isOnKafka && !isBunched ? GROUPS.oneByOne : GROUPS.bunched;
 process.on('SIGWINCH', () => (failsFromSeq = 1 + Math.ceil(turns / count)));
 process.on('SIGALRM', () => (groups = groups === GROUPS.bunched ? GROUPS.oneByOne : GROUPS.bunched));
 setInterval(() => {

@@ -18,6 +18,8 @@ type Row = Omit<BenchResult, 'case'>;
 export interface KafkaTrialOptions {
   readonly seconds: number;
   readonly compact: boolean;
+  readonly coordinators: number;
+  readonly light: boolean;
   readonly release?: string | undefined;
 }
 
@@ -46,13 +48,14 @@ export async function playTrial(
   trial: string,
   kafka: KafkaCluster,
   members: number,
-  { seconds, compact, release }: KafkaTrialOptions,
+  { seconds, compact, light, release, coordinators: usualCount }: KafkaTrialOptions,
 ): Promise<Row[]> {
+  const isLight = light && trial !== 'arrivals';
   const subjects = [undefined, ...(release === undefined ? [] : [release])].map((peer) => ({
     peer,
-    start: (victims: number, coordinators = 3) =>
+    start: (victims: number, coordinators = usualCount) =>
       LargeCluster.start(members, {
-        beats: { compact, calls: true, hasServices: true },
+        beats: { compact, calls: !isLight, hasServices: true, isBunched: isLight },
         kafkaUrl: kafka.url,
         build: peer === undefined ? ROOT : built(peer),
         coordinators,

@@ -18,7 +18,7 @@ export const CHECKED = availableParallelism() >= 4 ? 3 : 1;
 export const WAIT_MS_MAX = 300_000;
 
 export interface LargeClusterOptions {
-  readonly beats: Pick<FleetSetup, 'compact' | 'calls' | 'hasServices'>;
+  readonly beats: Pick<FleetSetup, 'compact' | 'calls' | 'hasServices' | 'isBunched'>;
   /** Default: 3. */
   readonly coordinators?: number;
   /** The `host:port` of Kafka's brokers, with commas between. Default: an embedded bus. */

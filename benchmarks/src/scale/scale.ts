@@ -25,6 +25,10 @@ export interface ScaleOptions {
   readonly kafka?: number;
   /** They need Kafka. If there are any, nothing else is measured. */
   readonly trials?: readonly string[];
+  /** The number of coordinators in the trials that kill members. */
+  readonly coordinators: number;
+  /** In those trials, the members report no routes, and beat in bunches. */
+  readonly light: boolean;
   /** The commit of a past release that plays the trials too. */
   readonly release?: string;
 }
@@ -42,16 +46,18 @@ export async function scale(options: ScaleOptions): Promise<BenchReport> {
   const { kafka: brokerCount, trials = [] } = options;
   if (trials.length > 0 && brokerCount === undefined) throw new Error('--trials needs --kafka');
   if (trials.length === 0 && options.release !== undefined) throw new Error('--release needs --trials');
+  if (trials.length === 0 && options.light) throw new Error('--light needs --trials');
   const bus =
     brokerCount === undefined
       ? 'in bunches over the embedded bus'
-      : `one by one over ${brokerCount} of Kafka's brokers`;
-  const calls = options.calls || brokerCount !== undefined;
+      : `${options.light ? 'in bunches' : 'one by one'} over ${brokerCount} of Kafka's brokers`;
+  const calls = options.calls || (brokerCount !== undefined && !options.light);
   const conditions = {
     ...machineConditions(),
     seconds: options.seconds,
+    ...(trials.length > 0 && { coordinators: options.coordinators }),
     heartbeats: `one a second, ${bus}, ${options.compact ? 'compact' : 'JSON'}${calls ? ', with 50 routes and five targets' : ''}`,
-    lanes: `from each member to all three coordinators, checked at ${CHECKED}`,
+    lanes: `from each member to each coordinator, checked at ${CHECKED}`,
   };
   const sizes: { count: number; rows: Row[] }[] = [];
   await using cleanup = new AsyncDisposableStack();

@@ -19,6 +19,9 @@ const HEAD_START_MS = 100;
 /** Event-loop turns needed to notice an established connection and read its answer. */
 const READ_TURNS = 3;
 
+/** All probes end with this one reason, because `abort` would otherwise build an error with a stack for each. */
+const OVER = new Error('the probe is over');
+
 /** Never rejects; resolves at most slightly after `timeLimitMs`. Addresses that `reach` forbids count as unknown. */
 export async function probe(asked: ProbeTarget, timeLimitMs: number, reach: Reach): Promise<ProbeFinding> {
   const target = reach.within(asked);
@@ -35,7 +38,7 @@ export async function probe(asked: ProbeTarget, timeLimitMs: number, reach: Reac
       : await byBoth(byPort, () => probeHttp(target, limit.signal, reach.lookupFor(httpUrl)), limit.signal);
   } finally {
     clearTimeout(timer);
-    limit.abort();
+    limit.abort(OVER);
   }
 }
 

@@ -416,8 +416,8 @@ export class Membership {
   private noted(before: Member | undefined, next: Member, { agreedMs }: At): Member {
     const { service, status } = next.record;
     if (this.version < 2 || !isGone(status) || before === undefined || isGone(before.record.status)) return next;
-    const strength =
-      this.strengths.get(service) ?? strengthOf(service, this.members.values(), this.agreedRules, agreedMs);
+    const listPeers = (): Member[] => this.services.nodeIdsIn(service).flatMap((nodeId) => this.member(nodeId) ?? []);
+    const strength = this.strengths.get(service) ?? strengthOf(listPeers(), this.agreedRules, agreedMs);
     this.strengths.set(service, strength);
     return { ...next, gone: { atMs: agreedMs, strength } };
   }

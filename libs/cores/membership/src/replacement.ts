@@ -23,9 +23,8 @@ export interface Replacement {
   readonly needsSuccessor: boolean;
 }
 
-/** Members of a service that are in service, or were before the loss that is going on. Count. */
+/** Counts those members of one service that are in service, or were before the loss that is going on. */
 export function strengthOf(
-  service: string,
   members: Iterable<Member>,
   { replacedAfterMs = 0 }: MembershipRules,
   agreedMs: number,
@@ -33,7 +32,7 @@ export function strengthOf(
   let inService = 0;
   let before = 0;
   for (const { record, standing, gone } of members) {
-    if (record.service !== service || record.excluded !== undefined) continue;
+    if (record.excluded !== undefined) continue;
     if (record.status === 'DOWN' && gone !== undefined && agreedMs - gone.atMs < replacedAfterMs)
       before = Math.max(before, gone.strength);
     const status = standing ?? record.status;

@@ -45,6 +45,10 @@ export class ServiceTally {
     return this.services.get(name)?.healthyCount ?? 0;
   }
 
+  nodeIdsIn(name: string): string[] {
+    return [...(this.services.get(name)?.members.keys() ?? [])];
+  }
+
   /** Node ids of the members of the service that are DOWN and not replaced. Sorted, so that all replicas agree. */
   lostIn(name: string): string[] {
     return [...(this.services.get(name)?.lost ?? [])].sort();
