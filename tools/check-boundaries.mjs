@@ -21,9 +21,11 @@ import { sentenceReadsIn } from './boundaries/sentences.mjs';
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 /** Public modules beside an index, for code that most users of the package must not load. */
 const FURTHER_ENTRIES = new Set([
+  '@muster/config/values',
   '@muster/gossip-node/protocol',
   '@muster/service-host/memory',
   '@muster/service-host/tokens',
+  '@muster/upgrade/answers',
 ]);
 /** The only folder whose production code may import the Kafka client. */
 const KAFKA_DOOR = join('libs', 'adapters', 'messaging', 'src', 'kafka');

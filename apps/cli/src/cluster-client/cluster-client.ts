@@ -2,7 +2,7 @@
 import { messageOf } from '@muster/base';
 import type { ClusterStatus } from '@muster/contracts';
 import { noWeakerThan } from '@muster/net';
-import { upgradeStatus } from '@muster/upgrade';
+import { upgradeStatus } from '@muster/upgrade/answers';
 import { CliError, EXIT } from '../exit-codes.js';
 import { getJson, isOverloaded, type JsonAnswer, type Token } from './http-json.js';
 import { tokenAt } from './token-rule.js';

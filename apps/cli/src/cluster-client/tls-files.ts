@@ -1,7 +1,7 @@
 /** The CA certificates and the client certificate that `muster` uses for HTTPS, read once from the named files. */
 import { resolve } from 'node:path';
 import { messageOf } from '@muster/base';
-import { variableOf } from '@muster/config';
+import { variableOf } from '@muster/config/values';
 import { readPem, secureContextOf } from '@muster/net';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT } from '../exit-codes.js';

@@ -4,7 +4,7 @@
  * A gateway lists coordinators by the addresses that members announce. Without this rule, anyone who can write to the
  * bus could have an operator's token sent to a host of their own.
  */
-import { passFor } from '@muster/config';
+import { passFor } from '@muster/config/values';
 import { noWeakerThan, pinOf, withPin } from '@muster/net';
 import type { Token } from './http-json.js';
 

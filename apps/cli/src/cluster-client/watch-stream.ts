@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { ClusterView, Follower, positionOf } from '@muster/cluster-watch';
 import type { WatchMessage } from '@muster/contracts';
-import { upgradeWatchMessage } from '@muster/upgrade';
+import { upgradeWatchMessage } from '@muster/upgrade/answers';
 import { tlsInUse, type Token } from './http-json.js';
 
 /** Maximum backoff. Short, because a person is waiting for the cluster to return. Milliseconds. */

@@ -1,5 +1,5 @@
 /** Decides which addresses a command queries. */
-import { variableOf, withoutSecrets } from '@muster/config';
+import { variableOf, withoutSecrets } from '@muster/config/values';
 import { withScheme } from '@muster/net';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT } from '../exit-codes.js';

@@ -1,8 +1,8 @@
 /** How `muster run` and `muster lease` reach the coordinators, as an agent would. */
 import { resolve } from 'node:path';
 import { type AgentOptions, type CoordinatorSource, preloads } from '@muster/agent';
-import { coordinatorSource, variableOf } from '@muster/config';
-import { withScheme } from '@muster/net';
+import { variableOf } from '@muster/config/values';
+import { coordinatorSource, withScheme } from '@muster/net';
 import type { TlsFlags } from '../cluster-client/tls-files.js';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT } from '../exit-codes.js';

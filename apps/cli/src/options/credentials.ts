@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { messageOf, savedText } from '@muster/base';
-import { listedLines, variableOf } from '@muster/config';
+import { listedLines, variableOf } from '@muster/config/values';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT } from '../exit-codes.js';
 import { readSecret } from '../local-cluster/cluster-secret.js';

@@ -1,7 +1,7 @@
 /** Finds the data folder for commands that edit its files. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { variableOf } from '@muster/config';
+import { variableOf } from '@muster/config/values';
 import type { CliContext } from '../context.js';
 import { SERVER_PORT, serverAt } from '../local-cluster/running-servers.js';
 import { findHome } from '../local-cluster/state-file.js';

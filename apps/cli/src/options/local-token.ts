@@ -1,7 +1,7 @@
 /** Finds the credentials of a server on this machine, so that commands there need none. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { readAccessMode } from '@muster/config';
+import { readAccessMode } from '@muster/config/values';
 import type { CliContext } from '../context.js';
 import { readSecret } from '../local-cluster/cluster-secret.js';
 import { runningIn, type RunningServer, serverAt } from '../local-cluster/running-servers.js';

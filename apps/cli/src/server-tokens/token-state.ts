@@ -4,7 +4,7 @@
  * The file `roles` alone says which tokens a server accepts, and people may edit it. The ledger says what commands have
  * done. It only grows, and an end can only become earlier, so servers can merge their ledgers in any order.
  */
-import { listedLines } from '@muster/config';
+import { listedLines } from '@muster/config/values';
 import { withoutPin, withPin } from '@muster/net';
 import { digestOf, grantOf, idOfToken } from '@muster/service-host/tokens';
 import { SERVER_ROLES, type ServerRole } from '../local-cluster/server-tokens.js';

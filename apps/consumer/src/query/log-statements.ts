@@ -123,10 +123,14 @@ export const summaryCounts = (blocks: readonly FoundBlock[], search: Search): St
       WHERE ctid = ANY (${bind(blocks.map(({ ctid }) => ctid))}::tid[]) AND (${blockInside(search, bind)}) IS TRUE`;
   });
 
-/** Without templates there is no row to sum up, which gives null. */
+/**
+ * Without templates there is no row to sum up, which gives null. The keys are listed in the select list, because
+ * `jsonb_each` in `FROM` would first copy them into a table for each block. `OFFSET 0` has the summary fetched only once.
+ */
 const countInTemplates = (q: string, bind: Bind): string =>
-  `(SELECT sum(CASE WHEN ${messageContains(q, bind)} THEN records::int ELSE 0 END)
-    FROM jsonb_each(summary -> 'templates') AS templates(message, records))`;
+  `(SELECT sum(CASE WHEN ${messageContains(q, bind)} THEN (templates -> message)::int ELSE 0 END)
+    FROM (SELECT templates, jsonb_object_keys(templates) AS message
+      FROM (SELECT summary -> 'templates' AS templates OFFSET 0) AS fetched) AS listed)`;
 
 const countInAttributes = ({ name, value }: AttributeFilter, bind: Bind): string =>
   spellingsOf(storableText(value))

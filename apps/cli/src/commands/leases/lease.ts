@@ -5,7 +5,7 @@
 import { hostname } from 'node:os';
 import { CoordinatorList, defaultNodeId } from '@muster/agent';
 import { messageOf } from '@muster/base';
-import { variableOf } from '@muster/config';
+import { variableOf } from '@muster/config/values';
 import {
   describeIssues,
   JOB_ERROR_LENGTH_MAX,

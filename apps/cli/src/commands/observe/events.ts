@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { messageOf } from '@muster/base';
 import type { ClusterEvent } from '@muster/contracts';
-import { upgradeEvent } from '@muster/upgrade';
+import { upgradeEvent } from '@muster/upgrade/answers';
 import { askFirst } from '../../cluster-client/cluster-client.js';
 import { getJson } from '../../cluster-client/http-json.js';
 import type { CliContext } from '../../context.js';

@@ -1,7 +1,7 @@
 /** `muster groups [GROUP]`: shows the progress of consumer groups, and why any are stuck. */
 import type { ConsumerGroup, ConsumerGroups, GroupPartition } from '@muster/contracts';
 import { kafkaProblems, plain, reasonsOf, formatNames, formatNumber, formatSeconds } from '@muster/explain';
-import { upgradeGroup } from '@muster/upgrade';
+import { upgradeGroup } from '@muster/upgrade/answers';
 import { askFirst } from '../../cluster-client/cluster-client.js';
 import { getJson } from '../../cluster-client/http-json.js';
 import type { CliContext } from '../../context.js';

@@ -1,6 +1,6 @@
 /** The environment by which `muster run` passes its options to the preload. */
 import { resolve } from 'node:path';
-import { variableOf } from '@muster/config';
+import { variableOf } from '@muster/config/values';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT } from '../../exit-codes.js';
 import { seedsOf, tlsOf, tokenFileOf } from '../../options/coordinator-connection.js';

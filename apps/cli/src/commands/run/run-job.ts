@@ -1,6 +1,6 @@
 /** `muster run` for a program that is meant to end: it reports one run of a job, and is no member. */
 import { countOomKills, preloads, runs } from '@muster/agent';
-import { variableOf } from '@muster/config';
+import { variableOf } from '@muster/config/values';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT } from '../../exit-codes.js';
 import { seedsOf } from '../../options/coordinator-connection.js';

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { messageOf, urlHost } from '@muster/base';
-import { variableOf } from '@muster/config';
+import { variableOf } from '@muster/config/values';
 import { ClientTls, exchange } from '@muster/net';
 import { z } from 'zod';
 import type { CliContext } from '../../context.js';

@@ -1,6 +1,6 @@
 /** `muster why`: shows the evidence behind a member's status, or the problems of a service. */
 import type { ClusterLeases, LeaseView, Why } from '@muster/contracts';
-import { upgradeWhy } from '@muster/upgrade';
+import { upgradeWhy } from '@muster/upgrade/answers';
 import { askFirst } from '../../cluster-client/cluster-client.js';
 import { getJson, type JsonAnswer, type Token } from '../../cluster-client/http-json.js';
 import type { CliContext } from '../../context.js';

@@ -19,7 +19,7 @@ import {
   withUser,
 } from '@muster/accounts';
 import { messageOf } from '@muster/base';
-import { variableOf } from '@muster/config';
+import { variableOf } from '@muster/config/values';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { dataFolderOf } from '../../options/data-folder.js';
