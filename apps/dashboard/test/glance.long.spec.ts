@@ -1,6 +1,7 @@
 /** What a reader meets at a glance, on a desk and on a phone: a real gateway, a real browser, made-up members. */
 import type { ClusterProblems, Why } from '@muster/contracts';
 import { reasonFields } from '@muster/explain';
+import { eventually } from '@muster/testing';
 import type { Locator, Page } from 'playwright-core';
 import { headerSays, open } from '../testing/browser.ts';
 import { browser, describeInBrowser, gateway, standIn } from '../testing/in-browser.ts';
@@ -279,6 +280,15 @@ describeInBrowser('at a glance', { count: 21, scene: 'cause', hasQuietLogs: true
       .getByRole('link')
       .evaluateAll((all) => all.map((tab) => tab.getBoundingClientRect().y));
     expect(new Set(tops).size).toBe(1);
+  });
+
+  test('on a phone, the topology is scrolled to the cause, and a group is told from the service of its name', async () => {
+    const page = await visit('topology', PHONE);
+    const cause = page.getByRole('figure').getByRole('link', { name: 'db:5432' });
+    const isOnScreen = (box) => box.x >= 0 && box.x + box.width <= PHONE.viewport.width;
+    await eventually('the cause is on the screen', () => cause.boundingBox(), isOnScreen);
+    const names = await page.getByRole('list', { name: 'In trouble' }).getByRole('link').allInnerTexts();
+    expect(names.map((name) => name.trim())).toEqual(expect.arrayContaining(['billing (Kafka)', 'billing']));
   });
 
   test('small things: no raw error, no empty dependency, no lecture, and a required sign-in stays', async () => {

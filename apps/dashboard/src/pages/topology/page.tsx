@@ -68,7 +68,7 @@ function Known({
       {worst && <InTrouble of={worstFirst} />}
       {layout.lines.length > 0 && (
         <Section title="Picture" isQuiet>
-          <Picture graph={graph} layout={layout} />
+          <Picture worstId={worstFirst[0]?.[0]} graph={graph} layout={layout} />
         </Section>
       )}
       {graph.lines.length > LINES_MAX && <p className={ties.none}>There are too many lines for a picture.</p>}
@@ -104,10 +104,10 @@ function Known({
 /** The answer comes before the picture, which may reach beyond a phone's screen. */
 const InTrouble = ({ of }: { readonly of: readonly (readonly [id: string, box: Box])[] }): ReactNode => (
   <ul className={styles.trouble} aria-label="In trouble">
-    {of.slice(0, TROUBLED_MAX).map(([id, { name, href, shape }]) => (
+    {of.slice(0, TROUBLED_MAX).map(([id, { kind, name, href, shape }]) => (
       <li key={id}>
         <Link href={href}>
-          {shape && <Shape state={shape} label={shape} />} {name}
+          {shape && <Shape state={shape} label={shape} />} {kind === 'topic' ? `${name} (Kafka)` : name}
         </Link>
       </li>
     ))}

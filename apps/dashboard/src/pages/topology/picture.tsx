@@ -1,6 +1,6 @@
 /** The topology as boxes and lines. Pointing at a box brings out its lines. */
 import { formatCount } from '@muster/explain';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { Link } from 'wouter';
 import { Shape } from '../../parts/shape.js';
 import type { Box, Graph, Line } from './graph.js';
@@ -33,13 +33,28 @@ const ARROWS = ['arrow', 'failing-arrow'].map((id) => (
   </marker>
 ));
 
-export function Picture({ graph, layout }: { readonly graph: Graph; readonly layout: Layout<Line> }): ReactNode {
+interface PictureProps {
+  readonly graph: Graph;
+  readonly layout: Layout<Line>;
+  /** A picture that is too wide for the screen is scrolled to this box. */
+  readonly worstId: string | undefined;
+}
+
+export function Picture({ graph, layout, worstId }: PictureProps): ReactNode {
   const [pointed, setPointed] = useState<string | null>(null);
   const { width, height, places, lines } = layout;
   const apartCount = graph.boxes.size - places.size;
+  const frame = useRef<HTMLDivElement>(null);
+  const worstX = places.get(worstId ?? '')?.x;
+  const worstShare = worstX === undefined ? undefined : (worstX + layout.box.width / 2) / width;
+  useEffect(() => {
+    const { current } = frame;
+    if (current && worstShare !== undefined)
+      current.scrollLeft = worstShare * current.scrollWidth - current.clientWidth / 2;
+  }, [worstShare]);
   return (
     <figure className={styles.picture}>
-      <div>
+      <div ref={frame}>
         <svg
           width={width}
           height={height}
