@@ -275,6 +275,7 @@ program
   .option('--connections <n>', 'requests under way at once', count, 32)
   .option('--threads <n>', 'above 1: one more gateway beside, with so many threads', count, 1)
   .option('--node-args <args>', 'arguments of Node for one more gateway beside; may be repeated', collectArgs, [])
+  .option('--release <commit>', 'a past release whose gateway runs beside')
   .option('--json', 'machine-readable')
   .action(async (options: CostOptions & { json?: boolean }) =>
     print(await (await import('./gateway/cost.js')).cost(options), options.json),

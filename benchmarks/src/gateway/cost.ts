@@ -6,6 +6,7 @@
  */
 import { TestCluster } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
+import { built } from '../intake.js';
 import { memoryOf, processTree, threadsOf } from '../processes.js';
 import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
@@ -22,6 +23,8 @@ export interface CostOptions {
   readonly threads: number;
   /** Node arguments of each additional gateway. */
   readonly nodeArgs: readonly (readonly string[])[];
+  /** The commit of a past release whose gateway runs beside. */
+  readonly release?: string;
 }
 
 interface Runner {
@@ -49,13 +52,15 @@ export async function cost(options: CostOptions): Promise<BenchReport> {
       nodeIds.map((nodeId) => cluster.join({ nodeId, service: 'consumer', intervalMs: 1000, linkSlot: null })),
     );
     const hosts = await Promise.all(nodeIds.map((nodeId) => hostOf(cluster, nodeId)));
-    const gateway = async (name: string, nodeArgs: readonly string[], threads = 1): Promise<void> => {
+    const gateway = async (name: string, nodeArgs: readonly string[], threads = 1, build?: string): Promise<void> => {
       const nodeId = `gateway-${runners.length + 2}`;
       const env = { MUSTER_LOG_LEVEL: 'info', MUSTER_GATEWAY_THREADS: String(threads) };
-      const { url, service } = await cluster.startGateway({ nodeId, nodeArgs, env });
+      const { url, service } = await cluster.startGateway({ nodeId, nodeArgs, env, build });
       enter(name, `${url}/api/logs`, service.pid);
     };
     await gateway('our gateway', []);
+    if (options.release !== undefined)
+      await gateway(`the gateway of ${options.release}`, [], 1, built(options.release));
     if (options.threads > 1) await gateway(`our gateway, ${options.threads} threads`, [], options.threads);
     for (const nodeArgs of options.nodeArgs) await gateway(`our gateway, node ${nodeArgs.join(' ')}`, nodeArgs);
     for (const peer of [...NODE_PEERS, ...PEERS]) {

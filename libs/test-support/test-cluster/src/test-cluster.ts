@@ -27,6 +27,8 @@ export interface GatewayOptions {
   readonly nodeArgs?: readonly string[];
   /** Additional settings. */
   readonly env?: Readonly<Record<string, string>>;
+  /** The folder of the build that the gateway starts from. Default: this one. */
+  readonly build?: string | undefined;
 }
 export interface Gateway {
   readonly url: string;
@@ -141,8 +143,8 @@ export class TestCluster {
     const [coordinatorPort, gatewayPort] = [await freePort(), await freePort()];
     const socket = join(data, 'bus.sock');
     const busUrl = `embedded:${socket}`;
-    const service: StartService = (name, port, { nodeId = `${name}-1`, nodeArgs = [], env: more = {} }) =>
-      Service.start(nodeId, [...nodeArgs, programOf(name)], {
+    const service: StartService = (name, port, { nodeId = `${name}-1`, nodeArgs = [], build, env: more = {} }) =>
+      Service.start(nodeId, [...nodeArgs, programOf(name, build)], {
         MUSTER_NODE_ID: nodeId,
         MUSTER_NODE_DATA_DIR: join(data, nodeId),
         MUSTER_NODE_ADVERTISE_HOST: address,
