@@ -26,6 +26,8 @@ export function anonymousCheck(config: HostedConfig, service: string, logger: Lo
     if (due !== null) logger.warn({ address, ...due }, `a caller was refused: ${refusal.message}`);
     return refusal;
   };
+  // The host that has last passed is not parsed again, because nearly all requests name the same one.
+  let ownHost: string | undefined;
   return (allow, request) => {
     const { method = '', headers, socket } = request;
     const isCertified = mode === 'certificates' && 'authorized' in socket && socket.authorized === true;
@@ -35,8 +37,11 @@ export function anonymousCheck(config: HostedConfig, service: string, logger: Lo
     // DNS rebinding fails over HTTPS. Changes and upgrades are checked for every route, by their `Origin`.
     if (!isRead(method) || headers.upgrade !== undefined || 'encrypted' in socket) return null;
     // A browser always names a host.
-    const foreign = headers.host ? whyForeignHost(headers.host, ownNames) : null;
-    return foreign === null ? null : refuse(new AppError('FOREIGN_PAGE', foreign, { statusCode: 403 }), request);
+    if (!headers.host || headers.host === ownHost) return null;
+    const foreign = whyForeignHost(headers.host, ownNames);
+    if (foreign !== null) return refuse(new AppError('FOREIGN_PAGE', foreign, { statusCode: 403 }), request);
+    ownHost = headers.host;
+    return null;
   };
 }
 
