@@ -72,11 +72,12 @@ function row({ scenario, runs, broken, figures, goals }: Totals): string[] {
 }
 
 function missed(all: readonly Totals[]): string[] {
-  const lines = all.flatMap(({ scenario, goals }) =>
-    goals
+  const lines = all.flatMap(({ scenario, runs, broken, goals }) => [
+    ...(broken > 0 ? [`  ${scenario}: an invariant is broken in ${broken} of ${runs} runs`] : []),
+    ...goals
       .filter(({ isMet }) => !isMet)
       .map(({ what, limit, figure }) => `  ${scenario}: ${what} is ${figure}, the goal is ${limit}`),
-  );
+  ]);
   return lines.length === 0 ? ['All goals reached.'] : ['Goals missed:', ...lines];
 }
 
