@@ -188,7 +188,8 @@ test(
               `${receiver.split('/')[0]}: ${labels['problem'] ?? labels['alertname']} ${labels['severity']} ${status}`,
           ),
         );
-    const untilHeard = (line: string): Promise<unknown> => eventually(line, listHeard, (heard) => heard.includes(line), 60_000);
+    const untilHeard = (line: string): Promise<unknown> =>
+      eventually(line, listHeard, (heard) => heard.includes(line), 60_000);
     // The two faults differ, because two services that fail the same check would be one problem.
     shop.child.kill('SIGKILL');
     await untilHeard('shop: service/tills critical firing');
