@@ -285,7 +285,8 @@ describeInBrowser('at a glance', { count: 21, scene: 'cause', hasQuietLogs: true
   test('on a phone, the topology is scrolled to the cause, and a group is told from the service of its name', async () => {
     const page = await visit('topology', PHONE);
     const cause = page.getByRole('figure').getByRole('link', { name: 'db:5432' });
-    const isOnScreen = (box) => box.x >= 0 && box.x + box.width <= PHONE.viewport.width;
+    const isOnScreen = (box: { x: number; width: number } | null): boolean =>
+      box !== null && box.x >= 0 && box.x + box.width <= PHONE.viewport.width;
     await eventually('the cause is on the screen', () => cause.boundingBox(), isOnScreen);
     const names = await page.getByRole('list', { name: 'In trouble' }).getByRole('link').allInnerTexts();
     expect(names.map((name) => name.trim())).toEqual(expect.arrayContaining(['billing (Kafka)', 'billing']));

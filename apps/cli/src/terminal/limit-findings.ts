@@ -1,6 +1,7 @@
 /** Says which limits of coordinators and gateways keep something unwatched. Pure. */
 import type { ClusterProblems } from '@muster/contracts';
-import { findLimit, formatLoss, LIMIT_KEY_PREFIX } from '@muster/explain';
+import { findLimit, formatLoss } from '@muster/explain';
+import { LIMIT_KEY_PREFIX } from '@muster/problems';
 import { labelOf, samplesOf } from '../cluster-client/metric-samples.js';
 import type { Finding, SelfReport } from './finding.js';
 import { someOf } from './layout.js';

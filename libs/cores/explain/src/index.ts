@@ -72,7 +72,7 @@ export * from './performance.js';
 export { describeAcknowledgement, describeOverlap, describeSentAlerts, listReceiverNames } from './silences.js';
 export { findTimeZoneFault, formatUtcOffset, TimeZone } from './time-zones.js';
 export { LIMIT_LASTING_MS, LIMIT_QUIET_MS, LimitLedger, type ReachedLimit, type Refuse } from './limit-ledger.js';
-export { findLimit, formatLoss, type Limit, LIMIT_KEY_PREFIX, type LimitName, LIMITS } from './limits.js';
+export { findLimit, formatLoss, type Limit, type LimitName, LIMITS } from './limits.js';
 export { adviseOnHindrance, formatHindrance } from './hindrances.js';
 export { exclusionRemedy } from './exclusions.js';
 export { markSentence } from './marks.js';

@@ -5,9 +5,6 @@
  */
 import { formatNames } from '@muster/wording';
 
-/** The key of a problem about a limit is this prefix and the name of the limit. */
-export const LIMIT_KEY_PREFIX = 'cluster/limit-';
-
 export interface Limit {
   /** What the limit counts. It follows "no room for more". */
   readonly counts: string;

@@ -48,6 +48,7 @@ export { noteMute, noteSilence } from './silences/timeline-notes.js';
 export { problemHistory } from './state/past-problems.js';
 export { aliasesOf } from './topology/identities.js';
 export { resolveProblem } from './state/resolution.js';
+export { LIMIT_KEY_PREFIX } from './symptoms/of-limits.js';
 export type { Restart } from './input/facts.js';
 export { rankSeverity } from './severity/severity.js';
 export {

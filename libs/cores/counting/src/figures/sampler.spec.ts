@@ -1,14 +1,18 @@
 import fc from 'fast-check';
 import { CountedTarget } from '../calls/counted-target.js';
+import type { ErrorReader, Failure } from '../failure.js';
 import { BUCKETS } from '../limits.js';
 import { Histogram } from './histogram.js';
 import { Sampler } from './sampler.js';
 
-const ERRORS = { readClass: () => 'Error', describeFailure: ({ code }) => ({ code }) };
-const REFUSED = { class: 'connect', code: 'ECONNREFUSED' };
+const ERRORS = {
+  readClass: () => 'Error',
+  describeFailure: ({ code }: Failure) => ({ code }),
+} as unknown as ErrorReader;
+const REFUSED: Failure = { class: 'connect', code: 'ECONNREFUSED' };
 
 /** Plays calls at an even rate, where null is a failure. Without a sampler, each call is timed in full. */
-function play(durationsMs, perSecond, sampler) {
+function play(durationsMs: readonly (number | null)[], perSecond: number, sampler?: Sampler) {
   const target = new CountedTarget('postgres', 'db:5432', false, ERRORS);
   target.durations = new Histogram();
   for (const [at, durationMs] of durationsMs.entries()) {
@@ -18,13 +22,14 @@ function play(durationsMs, perSecond, sampler) {
     else target.add(nowMs, durationMs);
   }
   const { from, n, ...sums } = target.durations.encode('db');
-  const buckets = [...Array(from).fill(0), ...n.split(',').map(Number)];
+  const buckets = [...Array.from({ length: from }, () => 0), ...n.split(',').map(Number)];
   return { report: target.report((1000 * durationsMs.length) / perSecond), buckets, sums };
 }
 
-const sum = (counts) => counts.reduce((all, count) => all + count, 0);
-const repeat = (pattern, count) => Array.from({ length: count }, (_, at) => pattern[at % pattern.length]);
-const bucketOf = (ms) => Math.ceil(BUCKETS.perDoubling * Math.log2(ms / BUCKETS.firstMs));
+const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
+const repeat = <T>(pattern: readonly T[], count: number): T[] =>
+  Array.from({ length: count }, (_, at) => pattern[at % pattern.length]!);
+const bucketOf = (ms: number): number => Math.ceil(BUCKETS.perDoubling * Math.log2(ms / BUCKETS.firstMs));
 const quick = fc.double({ min: 0.1, max: 50, noNaN: true });
 
 test('up to a thousand calls a second, each one is timed in full', () => {
@@ -34,7 +39,8 @@ test('up to a thousand calls a second, each one is timed in full', () => {
 
 test('far above that rate, about a tenth of the calls is, and a calm second has all of them again', () => {
   const sampler = new Sampler();
-  const countTaken = (fromMs, count) => sum(Array.from({ length: count }, (_, at) => +sampler.takes(fromMs + at / 20)));
+  const countTaken = (fromMs: number, count: number): number =>
+    sum(Array.from({ length: count }, (_, at) => +sampler.takes(fromMs + at / 20)));
   expect(countTaken(0, 20_000)).toBe(2118);
   expect(countTaken(1000, 900)).toBe(900);
 });

@@ -1,8 +1,10 @@
 /** Finds the limits of the leading coordinator that keep whole members or services unwatched. */
-import { LIMIT_KEY_PREFIX } from '@muster/explain';
 import { convertToUnixMs } from '../input/facts.js';
 import type { Context } from '../topology/topology.js';
 import type { OwnSymptom } from './symptom.js';
+
+/** The key of such a problem is this prefix and the name of the limit. */
+export const LIMIT_KEY_PREFIX = 'cluster/limit-';
 
 export const findLimitSymptoms = ({ facts }: Context): OwnSymptom[] =>
   (facts.limits ?? [])

@@ -1,8 +1,8 @@
 import { performance } from 'node:perf_hooks';
-import { noteAction, noteWoken } from './self-time.js';
+import { noteAction, noteWoken, type SelfTimed } from './self-time.js';
 
 const loop = { nowMs: 0, idleMs: 0, readings: 0 };
-const ORIGINAL = Object.getOwnPropertyDescriptor(performance.nodeTiming, 'idleTime');
+const ORIGINAL = Object.getOwnPropertyDescriptor(performance.nodeTiming, 'idleTime')!;
 
 beforeAll(() =>
   Object.defineProperty(performance.nodeTiming, 'idleTime', { get: () => (loop.readings++, loop.idleMs) }),
@@ -10,7 +10,7 @@ beforeAll(() =>
 afterAll(() => Object.defineProperty(performance.nodeTiming, 'idleTime', ORIGINAL));
 
 /** The work is woken, computes, and makes a call. The loop then has nothing to do. */
-function run(work, busyMs, idleMs) {
+function run(work: SelfTimed, busyMs: number, idleMs: number): void {
   noteWoken(work, loop.nowMs);
   noteAction(work, (loop.nowMs += busyMs));
   loop.nowMs += idleMs;

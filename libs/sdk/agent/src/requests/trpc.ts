@@ -101,6 +101,11 @@ export class TrpcAnswer {
     });
   }
 
+  /** A list from tRPC is a batch even if the URL does not say so, because a middleware may have rewritten the URL. */
+  private isBatch(text: string): boolean {
+    return BATCH.test(this.exchange.url) || (this.isMarked && text.startsWith('['));
+  }
+
   /** Returns an empty list if the answer is not one of tRPC, so that its status decides. */
   private listEndings(count: number): Ending[] {
     const { body, exchange } = this;
@@ -111,9 +116,7 @@ export class TrpcAnswer {
       return [{ is: 'failed', shape: jsonIn(data) }];
     }
     const { statusCode } = exchange.response;
-    // A list from tRPC is a batch even if the URL does not say so, because a middleware may have rewritten the URL.
-    const isBatch = BATCH.test(exchange.url) || (this.isMarked && text?.[0] === '[');
-    const endings = text === undefined ? undefined : readEndings(text, count, isBatch, statusCode);
+    const endings = text === undefined ? undefined : readEndings(text, count, this.isBatch(text), statusCode);
     if (endings !== undefined) return endings;
     const { headers } = exchange.request;
     const isStreamed = headers['trpc-accept'] !== undefined || headers.accept === 'application/jsonl';
