@@ -3,6 +3,7 @@ import { ARCHIVE } from './applications/archive.js';
 import { DIRECTUS } from './applications/directus.js';
 import { FLEET } from './applications/fleet.js';
 import { GHOST } from './applications/ghost.js';
+import { MANIFEST } from './applications/manifest.js';
 import { MARKET, MARKET_ON_NODE_22 } from './applications/market.js';
 import { MIXED } from './applications/mixed.js';
 import { NEST } from './applications/nest.js';
@@ -19,6 +20,7 @@ import type { Application } from './deploy/application.js';
 import { HARMLESS_EVENTS } from './faults/harmless.js';
 import { FLEET_FAULTS } from './faults/of-fleet.js';
 import { GHOST_FAULTS } from './faults/of-ghost.js';
+import { MANIFEST_FAULTS } from './faults/of-manifest.js';
 import { MARKET_FAULTS } from './faults/of-market.js';
 import { MIXED_FAULTS } from './faults/of-mixed.js';
 import { NOCODB_FAULTS } from './faults/of-nocodb.js';
@@ -49,6 +51,7 @@ export const APPLICATIONS = [
   GHOST,
   POSTGRAPHILE,
   NOCODB,
+  MANIFEST,
   NEXT,
   ...NEST,
   SAGA,
@@ -87,6 +90,7 @@ export const PAIRS: readonly Pair[] = [
   ...pairsOf(GHOST, GHOST_FAULTS),
   ...pairsOf(POSTGRAPHILE, POSTGRAPHILE_FAULTS),
   ...pairsOf(NOCODB, NOCODB_FAULTS),
+  ...pairsOf(MANIFEST, MANIFEST_FAULTS),
   ...pairsOf(SAGA, { ...SAGA_FAULTS, ...SAGA_RECORD_FAULTS }),
   ...pairsOf(FLEET, FLEET_FAULTS),
   ...pairsOf(MIXED, MIXED_FAULTS),

@@ -2,13 +2,14 @@
  * Plays one pair on servers, processes and a Muster of its own, so that no pair depends on another. Its times do not
  * depend on what Muster says, so that later rules find in the recording what today's miss.
  */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { programOf, Service, SERVER_WAIT_MS, TestServer } from '@muster/test-cluster';
 import { Inbox } from '@muster/testing';
 import type { Application } from './deploy/application.js';
+import type { Env } from './deploy/deployment.js';
 import { MUSTER_HOST } from './deploy/fleet/fleet.js';
 import { LocalDeployment } from './deploy/local-deployment.js';
 import type { Pair } from './pairs.js';
@@ -82,12 +83,23 @@ export async function setUp(
     deployment.variables['COORDINATOR_URL'] = `http://127.0.0.1:${server.port + 1}`;
     if (fault.hasPeer && application.hasMetrics) deployment.variables['METRICS'] = 'on';
     const kafka = fault.watchesKafka && { KAFKA_BROKERS: new URL(deployment.part('broker').url).host };
-    await server.startOpen({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url, ...kafka }, ...(fleet ? ['--host', '0.0.0.0'] : []));
+    const routes = application.isBehindGateway && routeTo(application.web, server);
+    await server.startOpen(
+      { MUSTER_NOTIFY_WEBHOOK_URL: inbox.url, ...kafka, ...routes },
+      ...(fleet ? ['--host', '0.0.0.0'] : []),
+    );
     const watch = await Watch.start({ url: server.url, inbox, onMessage, signal });
     return startTestbed({ application, deployment, watch, providerUrl: deployment.parts.provider?.url }, cleanup);
   });
   refuse(await whyNotWorking(testbed, WORKS_MS_MAX));
   return { testbed, server };
+}
+
+/** Returns the settings of a gateway that routes `/SERVICE` to the service. */
+function routeTo(service: string, { home }: TestServer): Env {
+  const file = join(home, 'routes.yaml');
+  writeFileSync(file, JSON.stringify({ routes: [{ prefix: `/${service}`, service, allow: 'anyone' }] }));
+  return { MUSTER_GATEWAY_ROUTES_FILE: file };
 }
 
 /** Resolves with how the application does without a fault. */

@@ -82,6 +82,8 @@ export interface Application {
   readonly hasMetrics?: boolean;
   /** The program that takes the customers' requests. */
   readonly web: string;
+  /** The customers reach `web` through Muster's gateway. */
+  readonly isBehindGateway?: boolean;
   /** A program for which `web` waits. */
   readonly backend?: string;
   /** A program for which no request waits. */

@@ -19,7 +19,7 @@ export interface Needs {
   /** Of each program. */
   readonly instances?: number;
   /** A proxy before that server, which can delay its answers or refuse connections. */
-  readonly proxy?: 'database' | 'broker' | 'provider' | 'statistics';
+  readonly proxy?: 'database' | 'broker' | 'provider' | 'bucket' | 'statistics';
   /** The usual delay of that proxy, or without one of the API. */
   readonly delayMs?: number;
   /** All programs share a PgBouncer with so many connections to the database. */
@@ -150,7 +150,8 @@ export class LocalDeployment implements Deployment {
 
   webUrls(): string[] {
     if (this.parts.fleet) return [ENTRY_URL];
-    const { web, listensEarly } = this.application;
+    const { web, listensEarly, isBehindGateway } = this.application;
+    if (isBehindGateway) return [`${this.variables['MUSTER_URL']}/${web}`];
     const running = this.of(web).filter((one, at) => !one.isStopped && (at === 0 || !this.options.isPinned));
     const ready = running.filter(({ isStarting }) => !isStarting);
     return (listensEarly && ready.length > 0 ? ready : running).map(({ url }) => url);

@@ -21,11 +21,14 @@ export async function startTestbed<On extends Deployment>(
   cleanup: AsyncDisposableStack,
 ): Promise<Testbed<On>> {
   await deployment.start();
+  const haveJoined = (): Promise<boolean> =>
+    watch.within(JOIN_MS_MAX, async () => watch.areHealthy(await deployment.nodeIds()));
+  // The gateway can pass on the requests of `seed` only when it knows a member.
+  if (application.isBehindGateway) await haveJoined();
   const send = senderTo(deployment);
   const headers = await application.seed?.(send, providerUrl);
   const traffic = cleanup.adopt(new Traffic(application, send, headers), (one) => one.stop());
-  if (!(await watch.within(JOIN_MS_MAX, async () => watch.areHealthy(await deployment.nodeIds()))))
-    throw new Error(`The members of ${application.name} do not become HEALTHY.`);
+  if (!(await haveJoined())) throw new Error(`The members of ${application.name} do not become HEALTHY.`);
   return { application, deployment, watch, traffic };
 }
 
