@@ -2,7 +2,9 @@ name: Tickets
 
 settings:
   rateLimits:
-    - { name: minute, limit: $, { REQUESTS_PER_MINUTE }, ttl: 60000 }
+    - name: minute
+      limit: ${REQUESTS_PER_MINUTE}
+      ttl: 60000
 
 entities:
   Customer:

@@ -132,3 +132,14 @@ test('an orderly restart counts as a deployment, but a start after a crash does 
   reports.takeBeat(buildBeat({ incarnation: 3 }), 1000);
   expect(reports.view(5000).findDeployments('shop')).toEqual({ rollout: null, restartAgoMs: 4000 });
 });
+
+test.each([
+  ['keeps the figures of a process that has counted requests', 12, { count: 12, failed: 0 }],
+  ['ends the figures of a process that has only made calls', 0, undefined],
+])('a heartbeat without results %s', (_, count, kept) => {
+  const reports = new Reports();
+  reports.takeBeat(buildBeat({ results: { count, failed: 0 } }), 0);
+  reports.takeBeat(buildBeat({ seq: 2 }), 1000);
+  expect(reports.resultsOf(who, 1000)).toEqual(kept);
+  expect(reports.resultsOf(who, 60_000)).toBeUndefined();
+});

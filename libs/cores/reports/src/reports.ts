@@ -19,6 +19,7 @@ import { PATTERN_FROM } from './policy/index.js';
 import {
   buildReport,
   createReceived,
+  lacksResults,
   type Received,
   updateFigures,
   updateRecentWork,
@@ -59,7 +60,7 @@ export class Reports {
     if (isOutdated) return;
 
     // The figures of a blocked process are ignored, because such a process repeats old figures or sends none.
-    const isBlocked = beat.mainLagMs > 0;
+    const isBlocked = beat.mainLagMs > 0 || lacksResults(beat, received);
     // A program that is observed by its spans names its version only after its first span, so that heartbeat counts as
     // its first too.
     const isFirstBeat = received.seq === 0 || (!received.hasVersion && beat.tags['version'] !== undefined);

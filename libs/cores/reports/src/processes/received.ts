@@ -122,6 +122,13 @@ function hasEndedByFailure({ isLeaving, hasIgnoredStop, lastWords }: Received): 
   return !isLeaving && (!hasIgnoredStop || lastWords !== undefined);
 }
 
+/**
+ * True if the heartbeat has left before the process's busy main thread could add its results. A process that has counted
+ * a request always has results, so their absence does not mean that its failures have ended.
+ */
+export const lacksResults = (beat: Beat, { results }: Received): boolean =>
+  beat.results === undefined && (results?.count ?? 0) > 0;
+
 /** Stores the parts of a heartbeat that are valid even while the event loop of the process is blocked. */
 export function updateState(received: Received, beat: Beat, nowMs: number): void {
   received.observation = readObservation(beat, received.observation);
