@@ -60,7 +60,7 @@ export function isSettled(cause: Cause, materialSymptoms: readonly Symptom[], gr
   const { facts, past } = context;
   if (cause.kind === 'slow' && materialSymptoms.every((symptom) => symptom.kind === 'slow'))
     return isSlowdownSettled(cause, materialSymptoms, graph, past);
-  if (past.open.has(cause.key)) return true;
+  if (past.open.has(cause.key) && !isTailOfOtherProblem(cause, graph, past)) return true;
   // A gateway or command line that has no reports evaluates only once, so it cannot wait.
   if (facts.reports === undefined) return true;
   const waitMs = findWaitMs({ ...context, cause, materialSymptoms, graph });
@@ -92,9 +92,21 @@ function skipWaitForCallers({ cause, past }: NewCause): number | undefined {
  * calls that succeed again, so the cause waits until those old failures have left the figures.
  */
 function waitAfterEndedCalls({ cause, graph }: NewCause): number | undefined {
-  const hasOtherLinks =
-    cause.kind === 'work' && cause.symptoms.every((symptom) => graph.listLinksFrom(symptom).length > 1);
-  return hasOtherLinks ? RECOVERY_MS : undefined;
+  return cause.kind === 'work' && haveOtherLinks(cause.symptoms, graph) ? RECOVERY_MS : undefined;
+}
+
+const haveOtherLinks = (symptoms: readonly Symptom[], graph: Graph): boolean =>
+  symptoms.every((symptom) => graph.listLinksFrom(symptom).length > 1);
+
+/**
+ * True if another problem has harmed the service, and its routes have failed only on calls. Those failures wait even if
+ * the service has a problem of its own, because they would otherwise turn an unrelated warning into a second page.
+ */
+function isTailOfOtherProblem(cause: Cause, graph: Graph, past: Past): boolean {
+  if (cause.kind !== 'work' || (past.harmed.get(cause.key)?.by ?? cause.key) === cause.key) return false;
+  return (
+    haveOtherLinks(cause.symptoms, graph) && !cause.symptoms.some(({ route }) => past.isReported(cause.key, route))
+  );
 }
 
 /**

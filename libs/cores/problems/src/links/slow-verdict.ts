@@ -43,16 +43,18 @@ export function judgeSlowdown(breakdown: Breakdown, context: Context): SlowVerdi
   const { wait, fault, service } = breakdown;
   if (wait === undefined) return buildFinalVerdict(breakdown, context);
   const { target } = wait;
-  // Extra traffic is not blamed as a second cause if the requests wait for a service that already has
-  // an open problem of slowness.
-  const waitsForOpenSlowdown = fault === 'traffic' && target.service !== null && context.past.slow.has(target.key);
-  if (fault !== 'target' && !waitsForOpenSlowdown) return buildFinalVerdict(breakdown, context);
+  // Extra traffic is not blamed as a second cause if the requests wait for a service that already has an open problem.
+  const waitsForOpenProblem = fault === 'traffic' && target.service !== null && context.past.open.has(target.key);
+  if (fault !== 'target' && !waitsForOpenProblem) return buildFinalVerdict(breakdown, context);
 
   const calledService = context.topology.findServiceByKey(target.key);
   if (calledService === service) return buildFinalVerdict({ ...breakdown, fault: 'unknown' }, context);
   const callee = calledService && computeCalleeBreakdown(calledService, breakdown, context);
   if (callee && accountsForWait(callee, breakdown, wait)) return buildCalleeVerdict(target.key, breakdown, callee);
-  if (waitsForOpenSlowdown) return buildFinalVerdict(breakdown, context);
+  // An overloaded service does not time the requests that queue before it, so its figures cannot account for the wait.
+  if (callee && waitsForOpenProblem && context.past.paged.has(target.key))
+    return buildCalleeVerdict(target.key, breakdown, callee);
+  if (waitsForOpenProblem) return buildFinalVerdict(breakdown, context);
   const upstream = findSlowUpstream(breakdown, wait, context);
   if (upstream) return buildCalleeVerdict(upstream.service.key, breakdown, upstream);
   // The time may be spent in a called service that does not see all of its work, so the connection is not blamed.

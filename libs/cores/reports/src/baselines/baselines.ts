@@ -3,7 +3,7 @@
  * start of a process, so each heartbeat is subtracted from the next, and the difference goes to the baselines of the
  * service. The numbers of processes and series are limited, so that memory is bounded.
  */
-import type { Beat, Histogram, Results, Usage } from '@muster/contracts';
+import type { Beat, Histogram, Results } from '@muster/contracts';
 import type { Refuse } from '@muster/explain';
 import { releaseIn } from '@muster/membership';
 import { WINDOW_MS } from '../ledger/window.js';
@@ -13,12 +13,11 @@ import type { StoredJob } from '../jobs/job.js';
 import type { ServicePrograms, StoredPrograms } from '../jobs/service-programs.js';
 import { type Ended, Ledger, type StoredLedger } from '../ledger/ledger.js';
 import { OTHER_TARGETS, ServiceLedger, type StoredServiceLedger } from '../ledger/service-ledger.js';
-import { CLEAR_SHARE, HISTOGRAM_ROUND_MS, LOAD_SAMPLE } from '../policy/index.js';
+import { CLEAR_SHARE, HISTOGRAM_ROUND_MS } from '../policy/index.js';
 import { computeAgeMs } from '../releases/starts.js';
 import { Series } from './series.js';
 import { findReplaced, WaitingSeries } from './series-limit.js';
 import { ServiceBaselines, SLOWDOWNS_TAG } from './service-baselines.js';
-import type { Source } from './slow-periods.js';
 import { TimedWork } from './timed-work.js';
 import {
   computeIncrease,
@@ -27,10 +26,10 @@ import {
   type HistogramSums,
   isUnchanged,
   subtractHistograms,
-  subtractUsages,
   sumTotals,
   type Totals,
 } from './totals.js';
+import { takeUsage, type UsageSource } from './usage.js';
 
 /** Holds the baselines of one service in the form that is saved, so that they survive a restart of the coordinator. */
 export interface StoredBaselines {
@@ -87,14 +86,9 @@ interface LastHistogram extends Omit<Histogram, 'of'>, HistogramSums {
   readonly atMs: number;
 }
 
-interface Process extends Source {
-  firstWorkMs: number;
+interface Process extends UsageSource {
   readonly incarnation: number;
-  readonly baselines: ServiceBaselines;
   readonly firstSeenMs: number;
-  usage: Usage | undefined;
-  /** This stands in for the usage of a process that does not observe its own time. */
-  readonly timedWork: TimedWork | undefined;
   /** These results come from the last heartbeat that the process sent while it was not blocked. */
   results: Results | undefined;
   readonly histograms: Map<Series, LastHistogram>;
@@ -404,26 +398,6 @@ function forgetDroppedSeries(source: Process): void {
     source.histograms.delete(series);
     source.firstWorkMs = -Infinity;
   }
-}
-
-function takeUsage(source: Process, { results, vitals }: Beat, nowMs: number): void {
-  const calls = results?.calls ?? [];
-  const usage = source.timedWork === undefined ? results?.usage : source.timedWork.takeUsage(nowMs);
-  const lastUsage = source.usage;
-  if (lastUsage === undefined) {
-    // The time of the first request, message or job is set to now until the process reports its usage. An earlier
-    // heartbeat does not mark that time, because a process may make calls long before it handles anything.
-    if (source.firstWorkMs > -Infinity) source.firstWorkMs = nowMs;
-    source.usage = usage;
-    return;
-  }
-  const isNewer = usage !== undefined && usage.upMs > lastUsage.upMs;
-  if (!isNewer) return;
-  source.usage = usage;
-  const totals = subtractUsages(usage, lastUsage, calls);
-  const isFailing = calls.some(({ overdue }) => overdue) || vitals.errorRate > CLEAR_SHARE;
-  const mayBeLearned = !isFailing && totals.spanMs < LOAD_SAMPLE.spanMaxMs;
-  source.baselines.load.take({ source, atMs: nowMs, totals, isPending: mayBeLearned });
 }
 
 /** Each interval counts once, although a process may repeat its last report while it is blocked. */

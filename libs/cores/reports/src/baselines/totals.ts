@@ -2,15 +2,14 @@
  * This file defines `Totals`, the sums that describe requests, messages, jobs or calls, and the
  * arithmetic on those sums.
  */
-import type { CallReport, Histogram, Usage } from '@muster/contracts';
+import type { Histogram } from '@muster/contracts';
 import { BUCKETS } from '../processes/durations.js';
-import { WINDOW_MS } from '../ledger/window.js';
 
 /**
  * These fields of `Totals` mean the same as in the contracts. The additional field `spanMs` is the time that the totals
  * cover, summed over all processes.
  */
-const FIELDS = ['n', 'ms', 'busyMs', 'spanMs', 'cpuMs', 'runQueueMs', 'gcMs'] as const;
+type Field = 'n' | 'ms' | 'busyMs' | 'spanMs' | 'cpuMs' | 'runQueueMs' | 'gcMs';
 
 /** A use sums up the calls that some requests, messages or jobs have made to the one target `to`. */
 export type Use = Record<'n' | 'ms' | 'poolMs' | 'waitMs', number> & { readonly to: string };
@@ -19,7 +18,7 @@ export type Use = Record<'n' | 'ms' | 'poolMs' | 'waitMs', number> & { readonly 
  * Totals sum up the requests, messages, jobs or calls of one sample, of several samples, or of a baseline. In a
  * baseline, old samples gradually lose weight.
  */
-export interface Totals extends Record<(typeof FIELDS)[number], number> {
+export interface Totals extends Record<Field, number> {
   /** This list holds the number of requests in each duration bucket, and omits the empty buckets at the end. */
   counts: number[];
   /**
@@ -164,32 +163,6 @@ function subtractBuckets(current: Histogram, previous: Omit<Histogram, 'of'> | u
 }
 
 const readWaitMs = (use: ReportedUse | undefined): number => use?.waitMs ?? (use?.ms ?? 0) + (use?.poolMs ?? 0);
-
-/**
- * Returns the load of a process between two of its usage reports. The result includes all calls of the process, also
- * background calls. Their numbers are estimated from the sliding window in `calls`.
- */
-export function subtractUsages(current: Usage, previous: Usage, calls: readonly CallReport[]): Totals {
-  const totals = noTotals();
-  for (const field of FIELDS) {
-    const usageField = field === 'spanMs' ? 'upMs' : field;
-    totals[field] = computeIncrease(current[usageField], previous[usageField]);
-  }
-  const windowShare = Math.min(1, totals.spanMs / WINDOW_MS);
-  totals.uses = calls
-    .filter(({ to, n }) => n > 0 && !to.startsWith('tcp:'))
-    .map(({ to, n: countInWindow, ms, poolMs = 0 }) => {
-      const n = countInWindow * windowShare;
-      return {
-        to,
-        n,
-        ms: computeIncrease(n * ms),
-        poolMs: computeIncrease(n * poolMs),
-        waitMs: computeIncrease(n * (ms + poolMs)),
-      };
-    });
-  return totals;
-}
 
 /**
  * Returns the duration that the given share of the requests exceeds, so a share of 0.05 gives the 95th percentile.
