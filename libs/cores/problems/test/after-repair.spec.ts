@@ -4,6 +4,7 @@
  * @slow
  */
 import { AnsweringWorld } from '../testing/answering-world.js';
+import { CallingWorld } from '../testing/calling-world.js';
 import { type Piece, TimedWorld } from '../testing/timed-world.js';
 
 const DB = 'postgres://db:5432';
@@ -136,4 +137,45 @@ test.each([
   work({ ms: 3 }, 120);
   work({ ms, poolMs: 400 }, 70);
   expect(world.open.map(({ severity, title }) => `${severity}: ${title}`)).toEqual([told]);
+});
+
+describe.each(SEEDS)('a service with a warning of its own, with seed %i,', (seed) => {
+  /** Plays an outage of the database, and returns the world at the moment of its repair. */
+  function playOutage(): CallingWorld {
+    const world = new CallingWorld(seed);
+    const nearLimits = [{ resource: 'files', used: 950, limit: 1000 }];
+    // A request ends at its first failed query, so the queries look well again sooner than the requests.
+    const calls = () => Array.from({ length: 8 }, () => ({ to: DB, ms: 2 }));
+    world.deploy('orders', '1');
+    world.change('orders', { calls, beat: () => ({ nearLimits }) });
+    world.run(180);
+    expect(listSent(world)).toEqual(['warning service/orders']);
+    const refused = [{ to: DB, ms: 2, failure: { class: 'overload', code: '53300' } }] as const;
+    world.change('orders', { calls: () => refused });
+    world.run(45);
+    // The database does not have room for all connections at once.
+    world.change('orders', { calls: () => (world.random() < 0.3 ? refused : calls()) });
+    world.run(12);
+    world.change('orders', { calls });
+    return world;
+  }
+
+  const listSent = ({ messages }: CallingWorld): string[] =>
+    messages
+      .flatMap(({ notifications }) => notifications)
+      .filter(({ change }) => change !== 'closed')
+      .map(({ problem }) => `${problem.severity} ${problem.key}`);
+
+  test("is not paged for the last failures of its database's outage", () => {
+    const world = playOutage();
+    world.run(90);
+    expect(listSent(world)).toEqual(['warning service/orders', 'critical dependency/db:5432']);
+  });
+
+  test('is paged for a bug that follows that outage', () => {
+    const world = playOutage();
+    world.change('orders', { ownFailure: () => ({ class: 'bug', error: 'TypeError: no cart' }) });
+    world.run(20);
+    expect(listSent(world).at(-1)).toBe('critical service/orders');
+  });
 });
