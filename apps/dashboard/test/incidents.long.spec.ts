@@ -61,7 +61,7 @@ beforeAll(async () => {
   browser = await launch();
   opened.push(() => browser.close());
   const { page } = await open(browser, cluster.gatewayUrl);
-  await page.getByRole('button', { name: '14 healthy' }).waitFor({ timeout: WAIT_MS });
+  await headerSays(page, 'All 14 members are healthy.', WAIT_MS);
   const hasCommitted = async (): Promise<boolean> => {
     const { groups } = await ask<ConsumerGroups>(`/cluster/groups?group=${GROUP}`);
     return groups.some(({ partitions = [] }) => partitions.some(({ offset }) => offset !== null));

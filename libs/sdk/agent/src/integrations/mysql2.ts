@@ -8,7 +8,7 @@ import { before, fieldsOf, follow, followedCallback, type Method } from '../hook
 import { CallTable } from '../observe/call-table.js';
 import type { Call, CallRule } from '../observe/call.js';
 import { classIn, classOf, failureOf } from '../observe/failure.js';
-import { beginHandover, drivers, withHolders } from '../observe/pools.js';
+import { beginHandover, drivers, noteServerOfPool, withHolders } from '../observe/pools.js';
 import { AFTER_CLOSE, noteLoss } from './connections.js';
 import type { Integration } from './integration.js';
 import { addressOfPlace, classOfAnswer, type Place } from './mysql-protocol.js';
@@ -122,6 +122,7 @@ function patchPool({ prototype }: { prototype: object }): void {
   follow(ownerOf(prototype, 'getConnection'), 'getConnection', (pool: Pool) => {
     if (pool['_freeConnections'].length > 0) return beginHandover(pool, QUERY.failureOf);
     const { connectionLimit, connectionConfig } = pool.config;
+    noteServerOfPool(pool, { scheme: 'mysql', address: addressOfPlace(connectionConfig) });
     const used = pool['_allConnections'].length - pool['_freeConnections'].length;
     const kind = used >= (connectionLimit || Infinity) ? 'pool' : 'checkout';
     return withHolders(begin(connectionConfig, { ...QUERY, kind }), pool, inUse);

@@ -26,6 +26,11 @@ export function withHolders<T>(
   return call;
 }
 
+/** Names the server of a pool that knows it, so that even the failure of its first handover is counted. */
+export function noteServerOfPool(pool: object, server: Server): void {
+  servers.set(pool, server);
+}
+
 const findServer = (connection: unknown): Server | null =>
   drivers.map((find) => find(connection)).find(Boolean) ?? null;
 
