@@ -43,7 +43,7 @@ const CALLER_ROLES: Readonly<Record<string, readonly string[]>> = {
 const CAN_BE_OPENED = ['reader', 'agent-reader', 'reader-or-agent', 'poster', 'scraper'];
 /** All that may stay open when everything is closed. A route that states a wrong rule fails here. */
 const PUBLIC =
-  /^\/($|(actuator\/)?health|docs|ui|dashboard|log(in|out)|api\/session(\/password)?$|cluster\/sealed-tokens$|api\/(fleet\/)?cluster\/(health$|sync\/)|raft\/(join|introduction)|cluster\/via\/:coordinatorId\/health\/live$|(cluster\/discovery\/consul\/)?v1\/status\/(leader|peers)$)/;
+  /^\/($|(actuator\/)?health|docs|ui|dashboard|log(in|out)|api\/session(\/password|\/methods)?$|cluster\/sealed-tokens$|api\/(fleet\/)?cluster\/(health$|sync\/)|raft\/(join|introduction)|cluster\/via\/:coordinatorId\/health\/live$|(cluster\/discovery\/consul\/)?v1\/status\/(leader|peers)$)/;
 /** Open routes whose own answer is a refusal: nobody is signed in, no sign-in was begun, or no signature came. */
 const REFUSES_ITSELF = /^\/(api\/session|cluster\/sealed-tokens|login\/oidc\/callback|raft\/.*)$/;
 
@@ -68,6 +68,11 @@ const BESIDE: Readonly<Record<string, string>> = {
   format: 'json',
   time: 'now',
   nonce: 'a-nonce-of-this-test',
+};
+/** What one parameter needs, as its description says. */
+const NEEDED_BY: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  kafka: { group: 'any' },
+  steps: { from: new Date(Date.now() - 60_000).toISOString(), to: new Date().toISOString() },
 };
 
 const MARKER = 'T0PSECRET';
@@ -160,7 +165,7 @@ describe.each([
           const beside = Object.entries(BESIDE).filter(([name]) => parameters.some((one) => one.name === name));
           for (const parameter of parameters)
             for (const [value, isValid] of samplesOf(parameter)) {
-              const subject: Record<string, string> = parameter.name === 'kafka' ? { group: 'any' } : {};
+              const subject = NEEDED_BY[parameter.name];
               const query = new URLSearchParams({ ...Object.fromEntries(beside), ...subject, [parameter.name]: value });
               const path = `${pattern.replaceAll(/\{.*?\}/g, 'any')}?${query.toString()}`;
               const status = await statusOf(
