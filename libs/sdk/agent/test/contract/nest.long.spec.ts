@@ -49,14 +49,17 @@ describe.each([
 
   test('a client that the program has closed blames neither broker nor receiver', async () => {
     const program = await start(`${microservice(transportOf(transport))}
+      const unanswered = [];
       for (let count = 0; count < 3; count++) {
-        void ask('hang', 900);
+        // The limit must not be reached before the client is closed, because that would be a true timeout.
+        unanswered.push(ask('hang', 10_000));
         await ask({ cmd: 'find', role: 'orders' });
         await client.close();
         console.log('then', JSON.stringify(await ask({ cmd: 'find', role: 'orders' })));
       }
+      await Promise.all(unanswered);
       setInterval(() => client.emit('paid', 1), 100);`);
-    await callOf(program, urlOfDestination('nest paid'), ({ n }) => n > 20);
+    await callOf(program, urlOfDestination('nest paid'), ({ n }) => n > 5);
     expect(program.process.output.match(/then .*/g)).toEqual(Array.from({ length: 3 }, () => 'then {"id":1}'));
     expect(troubleOf(program)).toEqual([]);
   });

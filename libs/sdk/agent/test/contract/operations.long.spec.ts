@@ -36,10 +36,13 @@ describe.each([
     const checks = ROWS.filter((row) => row.scheme === scheme).map(async (row) => {
       const program = await start({ packages: row.packages, files: filesOf(row, SERVICE), env });
       const [url, { beats }] = [await program.joined(), program.coordinator];
-      for (const name of ['work', 'ordinary']) await fetch(`${url}/${name}`);
       await eventually(
         `${row.title} has operations`,
-        () => beats.flatMap(({ results }) => results?.operations?.targets[0]?.top ?? []),
+        async () => {
+          // The requests are repeated, because a driver's first connection may time out on a busy machine.
+          for (const name of ['work', 'ordinary']) await fetch(`${url}/${name}`);
+          return beats.flatMap(({ results }) => results?.operations?.targets[0]?.top ?? []);
+        },
         (top) => names.every((name) => top.some(({ of }) => of === name)),
       );
       // mariadb is skipped, because its pool does not list its connections, so only a transaction shows a holder.

@@ -1,5 +1,6 @@
+import { until } from '@muster/testing';
 import { errorsByRoute, expectedOf, LINE, NEST_PACKAGES, RANGE_ERROR, serving } from '../../testing/logged-errors.js';
-import { behaviourOf, routeOf } from '../../testing/work.js';
+import { behaviourOf } from '../../testing/work.js';
 import { contractFixture } from './harness.js';
 
 const run = contractFixture();
@@ -16,9 +17,13 @@ test.each([
       log(request, response); request.log.error(new RangeError('sold out')); response.writeHead(500).end();
     }).listen(0, '127.0.0.1');`;
     const program = await run({ packages, files: { 'main.cjs': source }, env: { MUSTER_DISABLE_HOOKS: hooks } });
-    await fetch(await program.joined());
-    const { handled } = (await routeOf(program, 'GET /')).failures;
-    expect([handled?.error, handled?.isByTime]).toEqual(['RangeError: sold out', isByTime]);
+    const url = await program.joined();
+    // Without the context only a few milliseconds tie the error to its request, which a busy machine may exceed.
+    const handled = await until('an error is quoted', async () => {
+      await fetch(url);
+      return program.coordinator.beats.at(-1)?.results?.routes?.[0]?.failures.handled;
+    });
+    expect([handled.error, handled.isByTime]).toEqual(['RangeError: sold out', isByTime]);
   },
 );
 
