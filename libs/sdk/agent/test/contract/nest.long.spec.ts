@@ -57,11 +57,14 @@ describe.each([
         await client.close();
         console.log('then', JSON.stringify(await ask({ cmd: 'find', role: 'orders' })));
       }
-      await Promise.all(unanswered);
+      console.log('unanswered', await Promise.all(unanswered));
       setInterval(() => client.emit('paid', 1), 100);`);
     await callOf(program, urlOfDestination('nest paid'), ({ n }) => n > 5);
     expect(program.process.output.match(/then .*/g)).toEqual(Array.from({ length: 3 }, () => 'then {"id":1}'));
-    expect(troubleOf(program)).toEqual([]);
+    // Some transports let a message wait on after the close. Its handler has then truly not answered in time.
+    const hasTimedOut = program.process.output.includes('Timeout has occurred');
+    expect(hasTimedOut).toBe(transport !== 'RMQ');
+    expect(troubleOf(program)).toEqual(hasTimedOut ? [urlOfDestination('nest hang')] : []);
   });
 
   test('a program with a schedule joins as a worker, and its failing and waiting jobs are named', async () => {
