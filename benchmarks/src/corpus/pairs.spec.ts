@@ -10,7 +10,13 @@ test('a name chooses a pair, an application, or a fault on every application tha
     'nest-nats/handler-hangs',
   ]);
   expect(namesOf('burst-in-batch')).toEqual(['archive/burst-in-batch']);
-  expect(namesOf('api-401')).toEqual(['unleash/api-401', 'directus/api-401', 'next/api-401', 'nest-rabbitmq/api-401']);
+  expect(namesOf('api-401')).toEqual([
+    'unleash/api-401',
+    'directus/api-401',
+    'next/api-401',
+    'nest-rabbitmq/api-401',
+    'manifest/api-401',
+  ]);
   expect(() => namesOf('unleash/broker-stopped')).toThrow('--list');
 });
 

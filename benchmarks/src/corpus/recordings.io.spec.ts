@@ -25,7 +25,7 @@ test('every pair has a recording', () => {
 
 test('the recordings of the fleet, the saga, Ghost, NocoDB, Manifest and `mixed` each take less than 2 MB, those of Strapi and Parse 1 MB, those of PostGraphile 1 MB, and all others 8 MB', () => {
   const bytesIn = (folders: string): number =>
-    globSync(join(RECORDINGS, folders, '*.jsonl*')).reduce((sum, file) => sum + statSync(file).size, 0);
+    globSync(join(RECORDINGS, folders, '*.jsonl.*')).reduce((sum, file) => sum + statSync(file).size, 0);
   expect(bytesIn('*/fleet')).toBeLessThan(2_000_000);
   expect(bytesIn('*/saga')).toBeLessThan(2_000_000);
   expect(bytesIn('*/ghost')).toBeLessThan(2_000_000);
