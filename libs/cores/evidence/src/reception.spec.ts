@@ -29,6 +29,17 @@ test('pauses of ours of 1.7 s, with beats every 250 ms, do not delay the DOWN of
   }
 });
 
+test('after a short pause of ours a silent node keeps the silence that it had before', () => {
+  const untilSuspect = (silentMs: number): number => {
+    const world = settled({ nodes: 4, intervalMs: 250, ownIntervalMs: 250, lanes: false });
+    world.set('n1', 'gone');
+    world.runUntil(world.nowMs + silentMs);
+    world.pause(2500);
+    return until(world, 'n1', 'SUSPECT', 60_000);
+  };
+  expect(untilSuspect(0) - untilSuspect(500)).toBeGreaterThanOrEqual(400);
+});
+
 test('frequent absences postpone a verdict by no more than what was not observed, without anybody to ask', () => {
   const world = settled({ nodes: 4, intervalMs: 250, ownIntervalMs: 250, lanes: false });
   const pauses = (): void => {
