@@ -10,6 +10,7 @@ import { runnerIn } from '../deploy/install.js';
 import { rollOut } from '../deploy/roll-out.js';
 import type { Fault, Testbed } from '../play/fault.js';
 import { MEMORY, NO_DETAIL, tableNamed } from '../score/enough.js';
+import { delaying } from './of-servers.js';
 
 /** The data and the code that reads it do not fit each other, so either may be named. */
 const EITHER = ['database', 'ghost'];
@@ -86,10 +87,7 @@ export const GHOST_FAULTS: Readonly<Record<string, Fault>> = {
     cause: { parties: ['provider'], enough: NO_DETAIL },
     harms: ['route failures'],
     needs: { proxy: 'provider' },
-    inject({ deployment }) {
-      deployment.part('proxy').delayMs = 60_000;
-      return () => (deployment.part('proxy').delayMs = 0);
-    },
+    inject: delaying(60_000),
   },
   // 8921: a column of a restored database has a character set without emojis.
   'emoji-refused': {

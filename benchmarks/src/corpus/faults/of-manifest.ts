@@ -6,7 +6,7 @@ import type { Fault, Faults } from '../play/fault.js';
 import { LOCK, NO_DETAIL, tableNamed } from '../score/enough.js';
 import { faultOf, HARMLESS_EVENTS } from './harmless.js';
 import { configuring } from './of-ghost.js';
-import { bySql, SERVER_FAULTS } from './of-servers.js';
+import { bySql, delaying, SERVER_FAULTS } from './of-servers.js';
 import { PORTABLE_FAULTS } from './portable.js';
 
 const SERVICE = 'tickets';
@@ -25,13 +25,6 @@ const restartingOne =
     const instance = deployment.firstOf(SERVICE);
     await instance.restart(env);
     return () => instance.restart();
-  };
-
-const delaying =
-  (delayMs: number): Fault['inject'] =>
-  ({ deployment }) => {
-    deployment.part('proxy').delayMs = delayMs;
-    return () => (deployment.part('proxy').delayMs = 0);
   };
 
 const OF_COMMON_WORK: Readonly<Record<string, Fault>> = {

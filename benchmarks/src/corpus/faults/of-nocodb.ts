@@ -9,7 +9,7 @@ import type { Fault, Faults, Testbed } from '../play/fault.js';
 import { LOCK, NO_DETAIL, tableNamed } from '../score/enough.js';
 import { faultOf, HARMLESS_EVENTS } from './harmless.js';
 import { configuring, GHOST_FAULTS } from './of-ghost.js';
-import { bySql, SERVER_FAULTS } from './of-servers.js';
+import { bySql, delaying, SERVER_FAULTS } from './of-servers.js';
 import { PORTABLE_FAULTS } from './portable.js';
 import { dialectOf } from './sql.js';
 
@@ -102,10 +102,7 @@ const FAILURES: Readonly<Record<string, Fault>> = {
     harms: ['slowdown'],
     needs: { proxy: 'database' },
     ...LONG,
-    inject({ deployment }) {
-      deployment.part('proxy').delayMs = 250;
-      return () => (deployment.part('proxy').delayMs = 0);
-    },
+    inject: delaying(250),
   },
   'cache-full': {
     cause: { parties: ['broker'], enough: [/\bOOM\b|memory/i] },
@@ -123,10 +120,7 @@ const FAILURES: Readonly<Record<string, Fault>> = {
     harms: ['backlog'],
     needs: { proxy: 'provider' },
     ...LONG,
-    inject({ deployment }) {
-      deployment.part('proxy').delayMs = 60_000;
-      return () => (deployment.part('proxy').delayMs = 0);
-    },
+    inject: delaying(60_000),
   },
   'worker-killed': {
     cause: { parties: ['worker'], enough: NO_DETAIL },

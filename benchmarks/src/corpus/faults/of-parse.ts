@@ -10,6 +10,7 @@ import { runnerIn } from '../deploy/install.js';
 import { rollOut } from '../deploy/roll-out.js';
 import type { Fault, Testbed } from '../play/fault.js';
 import { MEMORY, NO_DETAIL, tableNamed } from '../score/enough.js';
+import { delaying } from './of-servers.js';
 
 /** A query involves both, so either may be named. */
 const EITHER = ['database', 'parse'];
@@ -96,10 +97,7 @@ export const PARSE_FAULTS: Readonly<Record<string, Fault>> = {
     cause: { parties: ['database'], says: /slow/, enough: NO_DETAIL },
     ...SLOW,
     needs: { proxy: 'database' },
-    inject({ deployment }) {
-      deployment.part('proxy').delayMs = 400;
-      return () => (deployment.part('proxy').delayMs = 0);
-    },
+    inject: delaying(400),
   },
   // 1642: one query reads more than the heap holds.
   'query-fills-heap': {

@@ -14,6 +14,14 @@ export const bySql = (cause: Cause, statements: readonly string[], repair: strin
   },
 });
 
+/** Delays the answers of the server that the fault has put behind a proxy. */
+export const delaying =
+  (delayMs: number): Fault['inject'] =>
+  ({ deployment }) => {
+    deployment.part('proxy').delayMs = delayMs;
+    return () => (deployment.part('proxy').delayMs = 0);
+  };
+
 const refusing = (status: number): Fault => ({
   cause: { parties: ['provider'], says: new RegExp(`\\b${status}\\b`), enough: [String(status)] },
   harms: ['backlog'],
