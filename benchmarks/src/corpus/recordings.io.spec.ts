@@ -23,7 +23,7 @@ test('every pair has a recording', () => {
   expect(PAIRS.map(({ name }) => name).filter((name) => !runs.has(name))).toEqual([]);
 });
 
-test('the recordings of the fleet, the saga, Ghost, NocoDB, Manifest and `mixed` each take less than 2 MB, those of Strapi and Parse 1 MB, those of PostGraphile 1 MB, and all others 8 MB', () => {
+test('the recordings of the fleet, the saga, Ghost, NocoDB, Manifest and `mixed` each take less than 2 MB, those of Strapi and Parse 1 MB, those of PostGraphile 1 MB, all others 7.525 MB, and their scores 0.55 MB', () => {
   const bytesIn = (folders: string): number =>
     globSync(join(RECORDINGS, folders, '*.jsonl.*')).reduce((sum, file) => sum + statSync(file).size, 0);
   expect(bytesIn('*/fleet')).toBeLessThan(2_000_000);
@@ -35,6 +35,9 @@ test('the recordings of the fleet, the saga, Ghost, NocoDB, Manifest and `mixed`
   expect(bytesIn('*/{strapi,parse}')).toBeLessThan(1_000_000);
   expect(bytesIn('*/postgraphile')).toBeLessThan(1_000_000);
   expect(bytesIn('**') - bytesIn('*/{fleet,saga,ghost,nocodb,manifest,mixed,strapi,parse,postgraphile}')).toBeLessThan(
-    8_000_000,
+    7_525_000,
   );
+  expect(
+    globSync(join(RECORDINGS, '*', 'runs.jsonl')).reduce((sum, file) => sum + statSync(file).size, 0),
+  ).toBeLessThan(550_000);
 });

@@ -59,7 +59,7 @@ describe.each([
       }
       console.log('unanswered', await Promise.all(unanswered));
       setInterval(() => client.emit('paid', 1), 100);`);
-    await callOf(program, urlOfDestination('nest paid'), ({ n }) => n > 5);
+    await callOf(program, urlOfDestination('nest paid'), ({ n }) => n > 20);
     expect(program.process.output.match(/then .*/g)).toEqual(Array.from({ length: 3 }, () => 'then {"id":1}'));
     // Some transports let a message wait on after the close. Its handler has then truly not answered in time.
     const hasTimedOut = program.process.output.includes('Timeout has occurred');

@@ -18,9 +18,10 @@ test.each([
     }).listen(0, '127.0.0.1');`;
     const program = await run({ packages, files: { 'main.cjs': source }, env: { MUSTER_DISABLE_HOOKS: hooks } });
     const url = await program.joined();
+    await fetch(url);
     // Without the context only a few milliseconds tie the error to its request, which a busy machine may exceed.
     const handled = await until('an error is quoted', async () => {
-      await fetch(url);
+      if (isByTime) await fetch(url);
       return program.coordinator.beats.at(-1)?.results?.routes?.[0]?.failures.handled;
     });
     expect([handled.error, handled.isByTime]).toEqual(['RangeError: sold out', isByTime]);
