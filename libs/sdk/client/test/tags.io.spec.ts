@@ -98,7 +98,8 @@ describe('gRPC', () => {
     later(() => watchServer.close());
     clientOf(watchServer.url, { waitMs: 2000 }).resolveGrpc(grpc);
     const [call, answers] = [caller('muster:///billing'), [] as unknown[]];
-    await until('the first instance answers', async () => (await call()) === names[0]);
+    const connected = new Set<unknown>();
+    await until('each instance has answered', async () => connected.add(await call()).size === names.length);
     for (let at = 0; at < 300; at++) answers.push(await call());
     return (name: string): number => answers.filter((answer) => answer === name).length;
   }
@@ -110,7 +111,10 @@ describe('gRPC', () => {
     },
   );
 
-  test('an instance with a low score gets fewer calls', async () => {
+  test('among equally fast instances, one with a low score gets fewer calls', async () => {
+    // The router prefers a clearly faster instance whatever its score, so all calls take no time on its clock.
+    const clock = jest.spyOn(performance, 'now').mockReturnValue(performance.now());
+    later(() => clock.mockRestore());
     const countOf = await countAnswers(['weak', 'strong'], (at) => ({ healthScore: at === 0 ? 20 : 100 }));
     expect(2 * countOf('weak')).toBeLessThan(countOf('strong'));
   });
