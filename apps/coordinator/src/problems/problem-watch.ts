@@ -34,6 +34,7 @@ import type { PageQuery, ProblemInputs } from '../recording/problem-inputs.js';
 import { AliveCalls } from './alive-calls.js';
 import { EvaluationPace } from './evaluation-pace.js';
 import { Notifier } from './notifier.js';
+import { ObservedTime } from './observed-time.js';
 import { type AskProblems, PeerTrouble } from './peer-trouble.js';
 import { ProblemTracker } from './problem-tracker.js';
 import { factsOf, type Sources, whileNotCounted, withoutMajority } from './facts.js';
@@ -59,8 +60,6 @@ export interface ProblemWatchOptions extends Sources {
 const TICK_MS = 1000;
 /** Longer than an election, and than coordinators that are stopped together wait for each other. */
 const ALONE_MS = 6000;
-/** After a pause of this process the last contact is old, although nothing is wrong. So the loss must be seen this often. */
-const ALONE_TICKS = 4;
 /** Longer than a restarted coordinator needs to catch up, and than one slow write is held against it. */
 const NOT_COUNTED_MS = 20_000;
 /** Shorter than a gateway's timeout for an operator action. */
@@ -80,7 +79,7 @@ export class ProblemWatch {
   private leadsSinceUnixMs: number;
   /** Built when a tick first needs it. */
   private routing: Routing | null = null;
-  private ticksAlone = 0;
+  private readonly timeAlone = new ObservedTime(TICK_MS);
   private notCountedSinceUnixMs: number | null = null;
   private readonly peerTrouble: PeerTrouble;
   private readonly aloneState = new StepState();
@@ -246,13 +245,12 @@ export class ProblemWatch {
   private lasting(nowUnixMs: number): Finding[] {
     const { cluster, settings } = this.options;
     const finding = withoutMajority(this.options, this.startedUnixMs, nowUnixMs);
-    this.ticksAlone = finding === null ? 0 : this.ticksAlone + 1;
+    const aloneMs = this.timeAlone.measureMs(finding?.openedAtUnixMs ?? null, nowUnixMs);
     this.notCountedSinceUnixMs = whileNotCounted(this.options, nowUnixMs) && (this.notCountedSinceUnixMs ?? nowUnixMs);
     if (finding === null) return this.unmuted(this.lastingNotCounted(nowUnixMs), nowUnixMs);
     if (openKeys(this.alone.state).has(MAJORITY_KEY)) return [finding];
-    if (this.ticksAlone < ALONE_TICKS) return [];
     const waitMs = cluster.status().contactAgeMs === null ? Math.max(ALONE_MS, settings.graceMs) : ALONE_MS;
-    return nowUnixMs - finding.openedAtUnixMs < waitMs ? [] : this.unmuted(finding, nowUnixMs);
+    return aloneMs < waitMs ? [] : this.unmuted(finding, nowUnixMs);
   }
 
   private lastingNotCounted(nowUnixMs: number): Finding | null {
