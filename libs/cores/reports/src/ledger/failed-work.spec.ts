@@ -25,6 +25,21 @@ test('during a small rise of failures, one bad window counts as chance, but a bu
   expect(failures.isUsual(window)).toBe(false);
 });
 
+test('a lasting burst is noticed even while the latest window happens to look usual', () => {
+  const window = [{ n: 100, failures: { ...BUG, failed: 5 } }];
+  play(300, 0.02);
+  expect(failures.isUsual(window)).toBe(true);
+  play(10, 0.25);
+  expect(failures.isUsual(window)).toBe(false);
+});
+
+test('a brief burst that has ended is not added to the lost work of a later rise', () => {
+  play(4, 0.5);
+  play(30, 0);
+  play(120, 0.05);
+  expect(failures.loss?.lost).toBeLessThanOrEqual(60);
+});
+
 test('an outage that has ended does not count towards a later rise of failures', () => {
   play(150, 1);
   play(30, 0);
@@ -43,6 +58,12 @@ test('failures that are reported just after a repair do not count as ongoing', (
   expect(failures.loss).toMatchObject({ share: 0.5 });
   play(2, 0.05);
   play(4, 0);
+  expect(failures.loss).toBeUndefined();
+});
+
+test('the last failures of a short outage do not count as a small loss that goes on', () => {
+  play(10, 1);
+  play(2, 0.1);
   expect(failures.loss).toBeUndefined();
 });
 
