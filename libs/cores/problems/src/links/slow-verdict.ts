@@ -51,8 +51,9 @@ export function judgeSlowdown(breakdown: Breakdown, context: Context): SlowVerdi
   if (calledService === service) return buildFinalVerdict({ ...breakdown, fault: 'unknown' }, context);
   const callee = calledService && computeCalleeBreakdown(calledService, breakdown, context);
   if (callee && accountsForWait(callee, breakdown, wait)) return buildCalleeVerdict(target.key, breakdown, callee);
-  // An overloaded service does not time the requests that queue before it, so its figures cannot account for the wait.
-  if (callee && waitsForOpenProblem && context.past.paged.has(target.key))
+  // A slow service that has paged takes the blame for the whole wait, because it does not time the requests that queue
+  // before it.
+  if (callee?.slow.length && waitsForOpenProblem && context.past.paged.has(target.key))
     return buildCalleeVerdict(target.key, breakdown, callee);
   if (waitsForOpenProblem) return buildFinalVerdict(breakdown, context);
   const upstream = findSlowUpstream(breakdown, wait, context);
