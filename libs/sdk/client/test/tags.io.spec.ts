@@ -4,6 +4,8 @@ import { until } from '@muster/testing';
 import { clientOf, closeAll, clusterOf, later } from '../testing/cluster.js';
 import { FakeWatchServer, memberAt } from '../testing/fake-watch-server.js';
 
+const { jest } = import.meta as unknown as { jest: typeof globalThis.jest };
+
 afterEach(closeAll);
 
 const versioned = (urls: readonly string[]) =>
