@@ -2,7 +2,10 @@
  * One run of a Kafka consumer, from joining until it crashes or stops; `KafkaSubscription` starts the next.
  *
  * It reads only from explicit positions, delivers batches, commits handled records, and sends group heartbeats while a
- * handler runs. A consumer without any activity is treated as crashed.
+ * handler runs.
+ *
+ * A consumer that no longer takes part in its group is treated as crashed. kafkajs gets into that state if Kafka expels
+ * it and its next join fails: it then goes on fetching, but never sends a heartbeat or joins again.
  */
 import { jitteredBackOffMs, withinMsOrThrow } from '@muster/base';
 import type { SubscribeOptions } from '@muster/contracts';
@@ -40,8 +43,9 @@ const HEARTBEAT_MS = 1000;
 const GATHERED_BYTES = 128 * 1024;
 /** New partitions of a topic are read after this long. Milliseconds. */
 const METADATA_MS_MAX = 15_000;
-/** After this many session timeouts without any request, kafkajs counts as stuck. */
+/** After this many session timeouts without a request that concerns its group, kafkajs counts as stuck. */
 const SILENT_SESSIONS_MAX = 4;
+const REQUESTS_OUTSIDE_GROUP = new Set(['Fetch', 'Metadata']);
 /**
  * kafkajs awaits a running rebalance before it leaves. After this time it is cut off, and its session expires.
  * Milliseconds.
@@ -113,8 +117,7 @@ export class ConsumerRun {
 
   /** True once another member may own this partition. */
   isStale(held: HeldPartition, payload: EachBatchPayload): boolean {
-    if (held.isGone || payload.isStale()) return true;
-    if (performance.now() - this.#lastBeatMs > this.context.link.settings.sessionTimeoutMs) return true;
+    if (held.isGone || payload.isStale() || this.#hasSessionExpired()) return true;
     return !this.context.isClosing() && !payload.isRunning();
   }
 
@@ -142,6 +145,10 @@ export class ConsumerRun {
     await payload.commitOffsetsIfNecessary({
       topics: [{ topic: held.topic, partitions: [{ partition: held.partition, offset: String(held.position) }] }],
     });
+  }
+
+  #hasSessionExpired(): boolean {
+    return performance.now() - this.#lastBeatMs > this.context.link.settings.sessionTimeoutMs;
   }
 
   async #commitHeld(advanced: readonly HeldPartition[]): Promise<void> {
@@ -197,8 +204,8 @@ export class ConsumerRun {
       this.#unrest = null;
     };
     consumer.on(events.HEARTBEAT, beat);
-    consumer.on(events.REQUEST, () => {
-      this.#lastSignMs = performance.now();
+    consumer.on(events.REQUEST, ({ payload }) => {
+      if (!REQUESTS_OUTSIDE_GROUP.has(payload.apiName)) this.#lastSignMs = performance.now();
     });
     consumer.on(events.GROUP_JOIN, ({ payload }) => {
       beat();
@@ -266,6 +273,11 @@ export class ConsumerRun {
   }
 
   async #eachBatch(payload: EachBatchPayload): Promise<void> {
+    if (this.#hasSessionExpired()) {
+      await payload.heartbeat();
+      // kafkajs skips the heartbeat without an error only if it is no member.
+      if (this.#hasSessionExpired()) return this.#failOutsideGroup();
+    }
     const { topic, partition } = payload.batch;
     const held = this.context.held.get({ topic, partition });
     if (held === undefined || held.position === null) return;
@@ -286,10 +298,13 @@ export class ConsumerRun {
     if (!this.context.link.isUp()) this.#lastSignMs = performance.now();
     const silentMs = performance.now() - this.#lastSignMs;
     const limitMs = SILENT_SESSIONS_MAX * this.context.link.settings.sessionTimeoutMs;
-    if (this.#handling === 0 && silentMs > limitMs)
-      this.#fail(
-        new Error(`the Kafka consumer of '${this.context.options.group}' did nothing for ${Math.round(silentMs)} ms`),
-      );
+    if (this.#handling === 0 && silentMs > limitMs) this.#failOutsideGroup();
+  }
+
+  #failOutsideGroup(): void {
+    const silentMs = Math.round(performance.now() - this.#lastBeatMs);
+    const { group } = this.context.options;
+    this.#fail(new Error(`the Kafka consumer of '${group}' has sent its group no heartbeat for ${silentMs} ms`));
   }
 
   /** kafkajs throws during state transitions; the next join restores the state. */
