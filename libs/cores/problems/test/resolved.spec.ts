@@ -91,6 +91,7 @@ describe('a warning that was resolved', () => {
 
   test.each<[string, Partial<TrackedProblem>, boolean]>([
     ['a fifth of a series', { lostShare: 0.2 }, true],
+    ['a fifth of a series, and is critical', { lostShare: 0.2, severity: 'critical' }, false],
     ['a quarter of a series', { lostShare: 0.25 }, false],
     ['a job besides', { otherFaults: ['job'] }, false],
     ['the traffic of an entry besides', { otherFaults: ['no-traffic'] }, false],
