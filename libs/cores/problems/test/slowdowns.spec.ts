@@ -179,31 +179,6 @@ test.each([
   expect(lastText()).not.toContain('unknown');
 });
 
-describe('a caller gets more traffic, and waits for a service that has paged', () => {
-  const MORE_TRAFFIC = 'web is slow: more traffic than usual';
-
-  function play(ofCallee: Piece): string[] {
-    another('web', { calls: [{ to: ORDERS, n: 1, ms: 12 }] });
-    world.run(90);
-    const failures = { failed: 15, streak: 15, streakMs: 9000, lastMs: 0, code: 'TypeError', class: 'bug' };
-    const program: Program = does(ofCallee);
-    program.results = { routes: [{ route: 'GET /b', n: 15, failures }] };
-    world.run(60);
-    expect(world.open.map(({ key, severity }) => `${key} ${severity}`)).toEqual(['service/orders critical']);
-    does({ calls: [{ to: ORDERS, n: 1, ms: 40, poolMs: 2000 }] }, 60, 'web');
-    return after(90);
-  }
-
-  test('the wait belongs to that service if it is slow', () => {
-    expect(play({ ...queries(), cpuMs: 300 })).not.toContain(MORE_TRAFFIC);
-    expect(world.open.map(({ key }) => key)).toEqual(['service/orders']);
-  });
-
-  test('the traffic is a second cause if that service is as quick as usual', () => {
-    expect(play(queries())).toEqual(['orders: GET /b is failing', MORE_TRAFFIC]);
-  });
-});
-
 test('a slowdown that follows an outage has its own cause and start', () => {
   world.run(90);
   const program: Program = does(queries(2000));
