@@ -124,6 +124,7 @@ test('a coordinator that is reached late still raises the incarnation, and the s
   await until('beats of it', () => bus.beats.some(({ incarnation }) => incarnation === own + 6));
   expect(bus.beats.find(({ incarnation }) => incarnation === own + 6)?.seq).toBe(1);
   expect(told).toEqual([own, own + 6]);
+  await until('the coordinator is greeted again', () => fake.hellos.length > 1);
   expect(fake.hellos.map(({ incarnation }) => incarnation)).toEqual([own, own + 6]);
 });
 
