@@ -49,3 +49,14 @@ test('a pause does not count against a later condition', () => {
     ]),
   ).toEqual([0, 1, 0, 0, 2]);
 });
+
+test('a pause does not count against a condition that began again before the next tick', () => {
+  expect(
+    measureSeconds([
+      [1, null],
+      [21, 1],
+      [22, 21.5],
+      [23, 21.5],
+    ]),
+  ).toEqual([0, 1, 0.5, 1.5]);
+});

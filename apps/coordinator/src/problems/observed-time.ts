@@ -16,6 +16,8 @@ export class ObservedTime {
       this.pausedMs = 0;
       return 0;
     }
+    // Only the pauses since the start count, because a condition may end and begin again between two ticks.
+    this.pausedMs = Math.min(this.pausedMs, Math.max(0, lastUnixMs - sinceUnixMs));
     this.pausedMs += Math.max(0, nowUnixMs - Math.max(lastUnixMs + this.tickMs, sinceUnixMs));
     return Math.max(0, nowUnixMs - sinceUnixMs - this.pausedMs);
   }

@@ -80,7 +80,9 @@ export class ProblemWatch {
   /** Built when a tick first needs it. */
   private routing: Routing | null = null;
   private readonly timeAlone = new ObservedTime(TICK_MS);
+  private readonly timeNotCounted = new ObservedTime(TICK_MS);
   private notCountedSinceUnixMs: number | null = null;
+  private notCountedMs = 0;
   private readonly peerTrouble: PeerTrouble;
   private readonly aloneState = new StepState();
   private timer: { cancel(): void } | null = null;
@@ -159,7 +161,7 @@ export class ProblemWatch {
     const state = withSilences(this.agreed.state, nowUnixMs);
     const { problems, closed, mutes } = listed(state, nowUnixMs);
     const alone = withoutMajority(this.options, this.startedUnixMs, nowUnixMs);
-    const own = alone ?? this.lastingNotCounted(nowUnixMs);
+    const own = alone ?? this.lastingNotCounted();
     return {
       hasQuorum: alone === null,
       problems: [
@@ -247,15 +249,16 @@ export class ProblemWatch {
     const finding = withoutMajority(this.options, this.startedUnixMs, nowUnixMs);
     const aloneMs = this.timeAlone.measureMs(finding?.openedAtUnixMs ?? null, nowUnixMs);
     this.notCountedSinceUnixMs = whileNotCounted(this.options, nowUnixMs) && (this.notCountedSinceUnixMs ?? nowUnixMs);
-    if (finding === null) return this.unmuted(this.lastingNotCounted(nowUnixMs), nowUnixMs);
+    this.notCountedMs = this.timeNotCounted.measureMs(this.notCountedSinceUnixMs, nowUnixMs);
+    if (finding === null) return this.unmuted(this.lastingNotCounted(), nowUnixMs);
     if (openKeys(this.alone.state).has(MAJORITY_KEY)) return [finding];
     const waitMs = cluster.status().contactAgeMs === null ? Math.max(ALONE_MS, settings.graceMs) : ALONE_MS;
     return aloneMs < waitMs ? [] : this.unmuted(finding, nowUnixMs);
   }
 
-  private lastingNotCounted(nowUnixMs: number): Finding | null {
+  private lastingNotCounted(): Finding | null {
     const sinceUnixMs = this.notCountedSinceUnixMs;
-    if (sinceUnixMs === null || nowUnixMs - sinceUnixMs < NOT_COUNTED_MS) return null;
+    if (sinceUnixMs === null || this.notCountedMs < NOT_COUNTED_MS) return null;
     return whileNotCounted(this.options, Math.round(sinceUnixMs));
   }
 
