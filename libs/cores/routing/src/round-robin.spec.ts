@@ -35,6 +35,14 @@ describe.each(SEEDS)('seed %d', (seed) => {
     expect(shareOf(0, play(seed, { members }))).toBeGreaterThan(0.45);
   });
 
+  test('a member that answers most requests with 429 loses none to a peer that drops all', () => {
+    const members = [
+      { behaviour: 'throttling', faultShare: 0.6 },
+      { behaviour: 'dropping', faultShare: 1 },
+    ] as const;
+    expect(shareOf(0, play(seed, { members, badKind: 'drop', badShare: 0.6 }))).toBeGreaterThan(0.45);
+  });
+
   test('a member that fails some requests is named, and loses none to a peer that answers all with 401', () => {
     const members = [
       { behaviour: 'failing', faultShare: 0.6 },

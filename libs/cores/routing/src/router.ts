@@ -187,8 +187,15 @@ export class Router {
     // make a healthy member look worse than its peers.
     if (!isResent && (outcome === 'answered' || outcome === 'broken'))
       record.results.note(outcome === 'broken' ? null : status, nowMs, caller);
-    if (!isResent && outcome === 'answered')
-      this.outliers.note(request.route ?? '', { nodeId, incarnation: record.incarnation, nowMs, status, caller });
+    // A member that gives no answer has been asked too, so its peers' refusals are compared with it.
+    if (!isResent && outcome !== 'abandoned')
+      this.outliers.note(request.route ?? '', {
+        nodeId,
+        incarnation: record.incarnation,
+        nowMs,
+        status: outcome === 'answered' ? status : null,
+        caller,
+      });
     if (!record.results.isQuiet) this.doubted.set(nodeId, record);
   }
 

@@ -11,7 +11,8 @@ export interface Answer {
   readonly nodeId: string;
   readonly incarnation: number;
   readonly nowMs: number;
-  readonly status: number;
+  /** Null if there was no whole answer. */
+  readonly status: number | null;
   /** Set if the request was bound to this member. */
   readonly caller: string | null;
 }
@@ -44,7 +45,7 @@ export class RouteRefusals implements RouteFacts {
   note({ nodeId, incarnation, nowMs, status, caller }: Answer): void {
     this.nowMs = nowMs;
     const watch = this.watchOf(nodeId, incarnation);
-    if (isFailureStatus(status)) return watch.noteError(nowMs);
+    if (status === null || isFailureStatus(status)) return watch.noteError(nowMs);
     const isServed = isSuccessStatus(status);
     if (caller !== null && this.followCaller(caller, nodeId, isServed) === 'refused-everywhere') return;
     if (isServed) watch.noteServed(nowMs);
