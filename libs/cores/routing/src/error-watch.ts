@@ -40,6 +40,12 @@ const CALLERS_MAX = 64;
 
 type Result = 'success' | 'refusal' | 'failure';
 
+interface Sample {
+  readonly isFailure: boolean;
+  /** The service's results just before this one were failures. */
+  readonly isInBurst: boolean;
+}
+
 interface Suspicion {
   readonly span: Span;
   count: number;
@@ -132,14 +138,15 @@ export class ErrorWatch {
     this.suspicion?.span.advance(nowMs);
     this.verdict?.span.advance(nowMs);
     this.outright?.span.advance(nowMs);
-    this.count(result);
+    const isInBurst = this.service.failuresInARow >= UNCOMPARED_MAX;
+    this.count(result, isInBurst);
     const span = this.verdict?.span ?? this.suspicion?.span;
     this.doPeersRefuseMore = span !== undefined && isServingMoreThanPeers(span.figures(nowMs));
     if (this.outright !== null) this.judgeOutright(this.outright, isFailure, nowMs);
     const isFirstCaller = caller !== null && this.callers.size < 2;
     if (this.verdict === null) this.service.noteResult(isFailure && !isFirstCaller);
     if (this.verdict !== null && !(isFailure && isFirstCaller)) this.judgeHalfOpen(this.verdict, isFailure, nowMs);
-    else if (this.suspicion !== null) this.judgeSuspicion(this.suspicion, isFailure, nowMs);
+    else if (this.suspicion !== null) this.judgeSuspicion(this.suspicion, { isFailure, isInBurst }, nowMs);
   }
 
   /** The figures at its latest failure, if it is taken out or fails along with all others. */
@@ -180,10 +187,10 @@ export class ErrorWatch {
       this.suspicion ??= { span: span(), count: 0, failed: 0, expected: 0, peerCount: -1, uncompared: 0 };
   }
 
-  private count(result: Result): void {
+  private count(result: Result, isInBurst: boolean): void {
     this.answersInARow = result === 'failure' ? 0 : this.answersInARow + 1;
-    addResult(this.own, result);
-    addResult(this.service.tally, result);
+    addResult(this.own, result, isInBurst);
+    addResult(this.service.tally, result, isInBurst);
   }
 
   private judgeOutright(outright: NonNullable<ErrorWatch['outright']>, isFailure: boolean, nowMs: number): void {
@@ -196,7 +203,7 @@ export class ErrorWatch {
     outright.figures = failedShare(own) >= 0.5 && peers.failed >= peers.count / 2 ? figures : null;
   }
 
-  private judgeSuspicion(suspicion: Suspicion, isFailure: boolean, nowMs: number): void {
+  private judgeSuspicion(suspicion: Suspicion, { isFailure, isInBurst }: Sample, nowMs: number): void {
     const peerCount = this.countPeerResults();
     // Failures without a result of a peer between them may have one cause, which the peers have yet to show.
     if (isFailure && peerCount === suspicion.peerCount) return void (suspicion.uncompared += 1);
@@ -204,7 +211,10 @@ export class ErrorWatch {
     const figures = suspicion.span.figures(nowMs);
     const { peers } = figures;
     suspicion.count += 1;
-    suspicion.expected += Math.min(this.service.recentShare, peers.failed);
+    // A result after a run of failures is compared with the peers' results after such runs, because a member may get
+    // requests only when its peer has just failed.
+    const burstShare = isInBurst ? peers.failedInBurst / Math.max(1, peers.inBurst) : 0;
+    suspicion.expected += Math.min(Math.max(this.service.recentShare, burstShare), peers.failed);
     if (isFailure) [suspicion.failed, suspicion.peerCount] = [suspicion.failed + 1, peerCount];
     const share = suspicion.failed / suspicion.count;
     const peerShare = Math.max(
@@ -248,10 +258,12 @@ export class ErrorWatch {
   }
 }
 
-function addResult(tally: Tally, result: Result): void {
+function addResult(tally: Tally, result: Result, isInBurst: boolean): void {
   tally.count += 1;
   if (result === 'failure') tally.failed += 1;
   if (result === 'refusal') tally.refused += 1;
+  if (isInBurst) tally.inBurst += 1;
+  if (isInBurst && result === 'failure') tally.failedInBurst += 1;
 }
 
 const isServingMoreThanPeers = ({ own, peers }: Figures): boolean =>

@@ -87,6 +87,23 @@ test.each(SEEDS)('one that needs 400 ms instead of 5 is named, gets few requests
   expect(named(traffic)).toEqual([]);
 });
 
+test.each(SEEDS)('a slower member that gets requests only while both fail is not taken out (seed %d)', (seed) => {
+  const traffic = new Traffic(2, seed);
+  const ejected = new Set<string>();
+  traffic.onFindings = () => traffic.router.ejected(traffic.nowMs).forEach((nodeId) => ejected.add(nodeId));
+  const answerWell = (member: number) => ({ status: 200, latencyMs: member === 0 ? 2 : 30 });
+  traffic.run(3000, { perSecond: 300, answer: answerWell });
+  traffic.run(30_000, { perSecond: 300, answer: (member, nowMs) => (nowMs % 150 < 50 ? FAILED : answerWell(member)) });
+  expect([...ejected]).toEqual([]);
+});
+
+test.each(SEEDS)('one of two that always fails is taken out beside a peer that fails a third (seed %d)', (seed) => {
+  const traffic = new Traffic(2, seed);
+  const answer = (member: number) => (member === 0 || traffic.unit() < 0.3 ? FAILED : WELL);
+  expect(traffic.run(30_000, { perSecond: 100, answer }).requests[0]).toBeLessThan(100);
+  expect(named(traffic)).toEqual(['0 errors']);
+});
+
 test('when all fail, all are named and all get requests; when all refuse, none is named', () => {
   const traffic = warm(3, 1);
   traffic.run(5000, { perSecond: 100, answer: () => ({ status: 404, latencyMs: 5 }) });

@@ -14,12 +14,15 @@ export class ServiceResults {
   readonly tally = emptyTally();
   /** Share of failures among the last few dozen results of members that are not taken out. 0..1. */
   recentShare = 0;
+  /** Of the same results, the latest failures without another result between them. Count. */
+  failuresInARow = 0;
   private medianMs = 0;
   private answers = 0;
   private slowAnswers = 0;
 
   noteResult(isFailure: boolean): void {
     this.recentShare += ((isFailure ? 1 : 0) - this.recentShare) * RECENT_WEIGHT;
+    this.failuresInARow = isFailure ? this.failuresInARow + 1 : 0;
   }
 
   /** True if the answer is slow. */

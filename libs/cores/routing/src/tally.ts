@@ -5,6 +5,9 @@ export interface Tally {
   failed: number;
   /** Answers with a status of 4xx. */
   refused: number;
+  /** Results that followed a run of failures in the service, and the failures among them. */
+  inBurst: number;
+  failedInBurst: number;
   /** Answers that were slow for this service. */
   slow: number;
   /** Successful answers, and the sum of their latencies. */
@@ -12,12 +15,23 @@ export interface Tally {
   latencySumMs: number;
 }
 
-export const emptyTally = (): Tally => ({ count: 0, failed: 0, refused: 0, slow: 0, timed: 0, latencySumMs: 0 });
+export const emptyTally = (): Tally => ({
+  count: 0,
+  failed: 0,
+  refused: 0,
+  inBurst: 0,
+  failedInBurst: 0,
+  slow: 0,
+  timed: 0,
+  latencySumMs: 0,
+});
 
 export const minus = (one: Tally, other: Tally): Tally => ({
   count: one.count - other.count,
   failed: one.failed - other.failed,
   refused: one.refused - other.refused,
+  inBurst: one.inBurst - other.inBurst,
+  failedInBurst: one.failedInBurst - other.failedInBurst,
   slow: one.slow - other.slow,
   timed: one.timed - other.timed,
   latencySumMs: Math.max(0, one.latencySumMs - other.latencySumMs),
