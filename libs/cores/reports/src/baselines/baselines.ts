@@ -450,7 +450,8 @@ function applyIncrement(
   if (isExternalHost) ledger.takeExternal(series.name, ended);
 }
 
-function takeOutcomes(source: Process, { results, state, mainLagMs, intervalMs }: Beat, nowMs: number): void {
+function takeOutcomes(source: Process, beat: Beat, nowMs: number): void {
+  const { results, state, mainLagMs, intervalMs } = beat;
   // The figures of a blocked process are ignored, because such a process repeats old figures or sends none.
   if (results === undefined || mainLagMs > 0) return;
   const { ledger } = source.baselines;
@@ -464,7 +465,7 @@ function takeOutcomes(source: Process, { results, state, mainLagMs, intervalMs }
     refused: computeIncrease(results.refused, last.refused),
   };
   ledger.takeTotals(ended, computeIncrease(results.unmatched, last.unmatched));
-  ledger.takeErrors(source.nodeId, results);
+  ledger.takeErrors(beat, results);
   if (state === 'running') ledger.advance(nowMs, intervalMs);
 }
 

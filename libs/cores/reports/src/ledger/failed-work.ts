@@ -2,7 +2,7 @@
  * This file is the account of work that fails: requests, messages, jobs or calls, and records that become dead letters.
  * It learns how often that usually happens, and with which errors.
  */
-import type { Failures } from '@muster/contracts';
+import type { Beat, Failures } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
 import { type Figures, sumBy, WINDOW_MS } from './window.js';
 import { compareShares, computeGrownShare, computeTallyShare, exceedsShare, type Tally } from '../learning/chance.js';
@@ -25,6 +25,7 @@ import {
 import { Account, type Weighed } from './account.js';
 import { LeadingError, type ReportedError } from './leading-error.js';
 import type { Loss } from './loss.js';
+import { NewError } from './new-error.js';
 import { sumSteps } from './plateau.js';
 import type { Evidence } from './table.js';
 
@@ -71,6 +72,8 @@ const computeFingerprint = ({ class: errorClass, code, at: location = '' }: Fail
 export class FailedWork extends Account<Period> {
   usual = createPeriod();
   toldShare = 0;
+  /** This exists from the first new error of the held work on, until usual errors prove to be a loss by themselves. */
+  newError: NewError | undefined;
   private knownErrors: readonly number[] = [];
   /** This exists only once an error has been reported, which saves memory. */
   private errors: LeadingError | undefined;
@@ -155,6 +158,7 @@ export class FailedWork extends Account<Period> {
   get hasStoppedFailing(): boolean {
     const { held, sinceFailureCount: good } = this;
     if (held === undefined) return good >= STOPPED.missing;
+    if (this.hasNewErrorStopped(held)) return true;
     // Members say at once when work last failed, and only in turns what has succeeded since.
     if (this.plateau.isAftermath && this.sinceFailureMs + WINDOW_MS / 2 >= this.plateau.total.ms) return true;
     const byTime = good > 0 && computeTallyShare(held) >= ORDINARY_SHARE ? this.sinceFailureMs / held.ms : 0;
@@ -203,7 +207,12 @@ export class FailedWork extends Account<Period> {
   }
 
   /** Records the error that a member reports as its most common error of the last seconds. */
-  note(error: ReportedError): void {
+  note(error: ReportedError, tags?: Beat['tags']): void {
+    if (!this.isKnown(error.failures)) {
+      // A stray error is not followed, because its end says nothing about a loss that usual errors cause.
+      if (error.failures.failed >= FAILURES_MIN) this.newError ??= new NewError(tags);
+      this.newError?.note(tags);
+    }
     (this.errors ??= new LeadingError(error)).note(error);
     this.sinceFailureMs = Math.min(this.sinceFailureMs, error.failures.lastMs);
   }
@@ -239,9 +248,11 @@ export class FailedWork extends Account<Period> {
     this.rules = rules;
     this.sinceFailureMs = Math.min(this.sinceFailureMs + ms, failed === 0 ? Infinity : this.errors ? WINDOW_MS : 0);
     this.sinceFailureCount = failed > 0 ? 0 : this.sinceFailureCount + count;
+    this.newError?.endStep(step);
     const sinceRise = this.clients?.advance(step, this, wasOpen);
     const [action, held] = this.take(step, PERIOD.ms);
     this.errors?.endStep(failed, this.plateau.total.failed <= failed);
+    if (action !== 'hold' || this.haveUsualErrorsRisen) this.newError = undefined;
     if (action === 'learn') this.learn(held);
     if (action === 'accept') this.accept({ ...held, failed: share * held.count });
     if (action === 'discard') this.unconfirmed = undefined;
@@ -294,6 +305,22 @@ export class FailedWork extends Account<Period> {
     const further = this.isLearned ? this.rules?.weigh(held, this) : undefined;
     const isMeasured = held.count >= PLATEAU.count - RISE.times * PERIOD.count && this.share >= this.leastShare;
     return [further, isMeasured ? ('share' as const) : undefined].flatMap((evidence) => (evidence ? { evidence } : []));
+  }
+
+  /** True if several more of the new errors were to be expected, and far fewer failures have come. */
+  private hasNewErrorStopped(held: Period): boolean {
+    const { since } = this.newError ?? {};
+    if (since === undefined) return false;
+    const shareBefore = this.measureShare({
+      ...held,
+      count: held.count - since.count,
+      failed: held.failed - since.failed,
+    });
+    return shareBefore * since.count >= STOPPED.missing && this.measureShare({ ...held, ...since }) < shareBefore / 2;
+  }
+
+  private get haveUsualErrorsRisen(): boolean {
+    return this.newError !== undefined && this.isBeyondChance({ ...this.newError.since, ms: 0 });
   }
 
   /** An outage that has come and gone during a small loss says nothing about that loss, which then still stands. */
