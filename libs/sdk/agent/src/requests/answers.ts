@@ -1,7 +1,7 @@
 /** Keeps the bodies of answers for the readers of GraphQL and tRPC, whose errors the status of an answer may hide. */
 import type { ServerResponse } from 'node:http';
 import { before, oncePerClass } from '../hooks/guards.js';
-import { exchanges } from './exchange.js';
+import { type Exchange, exchanges } from './exchange.js';
 import { beginGraphqlBody } from './graphql.js';
 import { OperationCounter } from './operations.js';
 import { TrpcAnswer } from './trpc.js';
@@ -14,9 +14,15 @@ export const observeAnswers = oncePerClass((prototype) => {
     const exchange = exchanges.get(req);
     if (exchange === undefined) return;
     exchange.headersOfWriteHead = args.at(-1);
-    if (exchange.mayBeGraphql) exchange.operations ??= OperationCounter.current?.claim()?.slice();
+    if (exchange.mayBeGraphql) claimOperations(exchange);
   });
 });
+
+function claimOperations(exchange: Exchange): void {
+  if (exchange.operations !== undefined) return;
+  exchange.operations = OperationCounter.current?.claim()?.slice();
+  exchange.hasClaimedOperations = exchange.operations !== undefined;
+}
 
 function keep({ req }: ServerResponse, { 0: piece }: unknown[]): void {
   const exchange = exchanges.get(req);
@@ -27,7 +33,7 @@ function keep({ req }: ServerResponse, { 0: piece }: unknown[]): void {
   if (typeof body !== 'string' && !Buffer.isBuffer(body)) return;
   exchange.trpc?.add(body);
   if (!exchange.mayBeGraphql) return;
-  exchange.operations ??= OperationCounter.current?.claim()?.slice();
+  claimOperations(exchange);
   if (exchange.graphqlBody === undefined) exchange.graphqlBody = beginGraphqlBody(exchange);
   exchange.graphqlBody?.add(body);
 }

@@ -33,6 +33,8 @@ export class Exchange {
   schema: object | undefined;
   /** True if the hooks miss some errors of the operations, so that the answer must show those. */
   needsAnswer = false;
+  /** True if the operations are those of an execution that ended just before the answer, and did not know its request. */
+  hasClaimedOperations = false;
   /** It is null if the answer is not read for errors of GraphQL, and undefined until the answer begins. */
   graphqlBody: AnswerBody | null | undefined;
   /** Holds the last argument of `writeHead`, whose headers `getHeader` may not know. */

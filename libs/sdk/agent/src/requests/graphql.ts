@@ -54,7 +54,13 @@ export function readGraphqlAnswer(exchange: Exchange, body: AnswerBody): void {
   if (text === undefined || !response.writableEnded) exchange.isUnknown = dependsOnAnswer(exchange);
   if (!text?.includes('"errors"')) return;
   if (needsAnswer) readParts(exchange, text);
-  else for (const answer of [jsonIn(text)].flat()) readUnexecuted(exchange, answer);
+  else for (const answer of listUncounted(exchange, jsonIn(text))) readUnexecuted(exchange, answer);
+}
+
+/** A batch claims only one execution, and its others are counted by themselves. An entry that was executed has `data`. */
+function listUncounted({ hasClaimedOperations }: Exchange, answer: unknown): unknown[] {
+  if (!Array.isArray(answer)) return [answer];
+  return hasClaimedOperations ? answer.filter((entry) => fieldsOf(entry).data === undefined) : answer;
 }
 
 /** An answer is one result, a batch of them, or a stream with one part in each line, as for `@defer`. */
