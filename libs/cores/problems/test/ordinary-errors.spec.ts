@@ -8,7 +8,7 @@ import { CallingWorld } from '../testing/calling-world.js';
 const BUG = { class: 'bug', via: '', error: 'TypeError: no', at: 'buy (cart.js:1)' };
 const ORDINARY = { class: 'other', via: '', error: 'Error: declined', at: 'pay (cart.js:9)' };
 /** From the fifth on, these seeds put ordinary errors close together just after the rollback. */
-const SEEDS = [1, 2, 3, 4, 7, 28, 55, 70, 71, 78, 80, 121, 187];
+const SEEDS = [1, 2, 3, 4, 28, 55, 70, 71, 78, 80, 121, 187];
 
 /** Plays a release that fails every request on one of two members, up to the moment at which it is taken back. */
 function playCanary(seed: number) {

@@ -15,7 +15,6 @@ import {
   WINDOW_MS,
 } from '@muster/reports';
 import { convertToUnixMs } from '../input/facts.js';
-import { isWithdrawn } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { computeLostRate, type WorkSymptom } from './loss.js';
 import { findVersionSymptoms } from './of-members.js';
@@ -50,12 +49,7 @@ export function findGradualFailures(
     isRequest(route) &&
     failures.hasOwnError &&
     !all.failures.isCalm;
-  // An error that only a withdrawn release had is over, although a quiet route takes long to show that.
-  const current = ofService.unusual.filter(({ ledger }) => {
-    const { tags } = ledger.failures.newError ?? {};
-    return tags === undefined || !isWithdrawn(service, tags, facts);
-  });
-  const symptoms = current.flatMap(({ name: route, ledger }): WorkSymptom | [] => {
+  const symptoms = ofService.unusual.flatMap(({ name: route, ledger }): WorkSymptom | [] => {
     const loss = isTarget(route) ? undefined : readSinceOnset(ledger);
     const member =
       service.expected.find(({ nodeId }) => nodeId === ledger.failures.leading?.nodeId) ?? service.expected[0];

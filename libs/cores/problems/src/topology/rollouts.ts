@@ -53,12 +53,6 @@ export const listRecentRollouts = (service: string, { reports }: Facts): Rollout
 export const findSharedRollout = (service: string, members: readonly Process[], facts: Facts): Rollout | undefined =>
   listRecentRollouts(service, facts).find((rollout) => members.every((member) => isOfRollout(member, rollout)));
 
-/** True if the tags are those of the newest release, and that release has been taken back from all members. */
-export const isWithdrawn = (service: Service, tags: Process['tags'], { reports }: Facts): boolean =>
-  listRollouts(service.name, reports)
-    .map((rollout) => (rollout.isRollback ? { ...rollout, version: rollout.previous } : rollout))
-    .some((newest) => isOfRollout({ tags }, newest) && !service.expected.some((member) => isOfRollout(member, newest)));
-
 /** Returns the recent release of the troubled members, unless the comparison clears it. */
 export function findSuspectRelease(service: Service, trouble: Trouble, facts: Facts): SuspectRelease | undefined {
   const { members = [], isFromStart } = trouble;

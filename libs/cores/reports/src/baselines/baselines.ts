@@ -450,8 +450,7 @@ function applyIncrement(
   if (isExternalHost) ledger.takeExternal(series.name, ended);
 }
 
-function takeOutcomes(source: Process, beat: Beat, nowMs: number): void {
-  const { results, state, mainLagMs, intervalMs } = beat;
+function takeOutcomes(source: Process, { results, state, mainLagMs, intervalMs }: Beat, nowMs: number): void {
   // The figures of a blocked process are ignored, because such a process repeats old figures or sends none.
   if (results === undefined || mainLagMs > 0) return;
   const { ledger } = source.baselines;
@@ -465,7 +464,7 @@ function takeOutcomes(source: Process, beat: Beat, nowMs: number): void {
     refused: computeIncrease(results.refused, last.refused),
   };
   ledger.takeTotals(ended, computeIncrease(results.unmatched, last.unmatched));
-  ledger.takeErrors(beat, results);
+  ledger.takeErrors(source.nodeId, results);
   if (state === 'running') ledger.advance(nowMs, intervalMs);
 }
 

@@ -2,7 +2,7 @@
  * This file is the account of work that fails: requests, messages, jobs or calls, and records that become dead letters.
  * It learns how often that usually happens, and with which errors.
  */
-import type { Beat, Failures } from '@muster/contracts';
+import type { Failures } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
 import { type Figures, sumBy, WINDOW_MS } from './window.js';
 import { compareShares, computeGrownShare, computeTallyShare, exceedsShare, type Tally } from '../learning/chance.js';
@@ -73,7 +73,7 @@ export class FailedWork extends Account<Period> {
   usual = createPeriod();
   toldShare = 0;
   /** This exists from the first new error of the held work on, until usual errors prove to be a loss by themselves. */
-  newError: NewError | undefined;
+  private newError: NewError | undefined;
   private knownErrors: readonly number[] = [];
   /** This exists only once an error has been reported, which saves memory. */
   private errors: LeadingError | undefined;
@@ -207,11 +207,11 @@ export class FailedWork extends Account<Period> {
   }
 
   /** Records the error that a member reports as its most common error of the last seconds. */
-  note(error: ReportedError, tags?: Beat['tags']): void {
+  note(error: ReportedError): void {
     if (!this.isKnown(error.failures)) {
       // A stray error is not followed, because its end says nothing about a loss that usual errors cause.
-      if (error.failures.failed >= FAILURES_MIN) this.newError ??= new NewError(tags);
-      this.newError?.note(tags);
+      if (error.failures.failed >= FAILURES_MIN) this.newError ??= new NewError();
+      this.newError?.note();
     }
     (this.errors ??= new LeadingError(error)).note(error);
     this.sinceFailureMs = Math.min(this.sinceFailureMs, error.failures.lastMs);

@@ -3,7 +3,7 @@
  * steps of about two seconds. Time counts only while some member sends heartbeats. So a restart of the service, or a
  * coordinator that is cut off, does not look like traffic or successes that have vanished.
  */
-import type { Beat, Failures, Histogram, Results } from '@muster/contracts';
+import type { Failures, Histogram, Results } from '@muster/contracts';
 import { ClientSketch, UNWRITTEN } from '@muster/counting';
 import { WINDOW_MS } from './window.js';
 import { computeKeptShare } from '../learning/fading-sum.js';
@@ -26,8 +26,6 @@ interface NamedLedger {
   readonly name: string;
   readonly ledger: Ledger;
 }
-
-type Reporter = Pick<Beat, 'nodeId' | 'tags'>;
 
 type Step = Record<'ms' | 'count' | 'unmatched' | 'additional' | 'externalCalls' | 'failedExternalCalls', number>;
 
@@ -157,9 +155,9 @@ export class ServiceLedger implements Company {
     this.step.failedExternalCalls += weight * Math.min(count, failed);
   }
 
-  takeErrors(reporter: Reporter, { routes = [], calls = [], hurt = [] }: Results): void {
-    for (const { route, failures } of routes) this.noteError(route, failures, reporter);
-    for (const { to, failures } of calls) this.noteError(to, failures, reporter);
+  takeErrors(nodeId: string, { routes = [], calls = [], hurt = [] }: Results): void {
+    for (const { route, failures } of routes) this.noteError(route, failures, nodeId);
+    for (const { to, failures } of calls) this.noteError(to, failures, nodeId);
     for (const { of, outcome, n, sketch } of hurt) {
       const losers = { n, sketch: ClientSketch.decode(sketch) };
       const ledger = this.series.get(of)?.ledger;
@@ -221,10 +219,10 @@ export class ServiceLedger implements Company {
     if (goodWork) goodWork.additionalPerMs = keptShare * goodWork.additionalPerMs + ((1 - keptShare) * additional) / ms;
   }
 
-  private noteError(name: string, failures: Failures | undefined, { nodeId, tags }: Reporter): void {
+  private noteError(name: string, failures: Failures | undefined, nodeId: string): void {
     if (!failures?.failed) return;
-    this.series.get(name)?.ledger.failures.note({ failures, nodeId }, tags);
-    if (isRequest(name)) this.all.failures.note({ failures, nodeId }, tags);
+    this.series.get(name)?.ledger.failures.note({ failures, nodeId });
+    if (isRequest(name)) this.all.failures.note({ failures, nodeId });
   }
 
   private noteStatus(status: number, count: number): void {
